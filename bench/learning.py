@@ -31,13 +31,13 @@ from harness import Peer, Report, parser, publish
 from simulation.learning_team import SPEED, LearningTeam
 from simulation_errands import run_errands
 
-from muster.core.learning.averaging import average
-from muster.core.learning.learner import Learner
-from muster.core.learning.model import Parameter, TeamModel, Update, key, values_of
-from muster.core.learning.own_models import Fit, fed_avg
-from muster.core.learning.records import Job, Record
-from muster.core.learning.regression import fit
 from muster.core.model_versions import ModelFile
+from muster.core.services.learning.averaging import average
+from muster.core.services.learning.learner import Learner
+from muster.core.services.learning.regression import fit
+from muster.core.services.learning.types.model import Parameter, TeamModel, Update, key, values_of
+from muster.core.services.learning.types.own_models import Fit, fed_avg
+from muster.core.services.learning.types.records import Job, Record
 from muster.core.types import TaskState, separation
 
 KINDS = ('g1', 't1') * 3

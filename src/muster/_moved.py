@@ -15,6 +15,8 @@ from collections.abc import Sequence
 from importlib.machinery import ModuleSpec
 from types import ModuleType
 
+_LEARNING, _ROLLOUT = 'muster.core.services.learning', 'muster.core.services.rollout'
+_DEMAND, _VEHICLES = 'muster.core.services.demand', 'muster.core.services.vehicles'
 MOVES = {
     ('muster.core.allocation', 'muster.core.site'): 'roadmap zones',
     ('muster.core.coordinator', 'muster.core.coordinator.base'): (
@@ -176,6 +178,29 @@ MOVES = {
     ('muster_sim.scene', 'muster.simulation.bodies'): 'lifts pedestrians',
     ('muster.core.hierarchy.base', 'muster.core.coordinator.requests'): 'together',
     ('muster.client.ros', 'muster.client.jobs'): 'archive_reader site_change',
+    ('muster.core.learning', _LEARNING): (
+        'averaging corrections learner model own_models own_rounds records regression rounds '
+        'status'
+    ),
+    (_LEARNING, f'{_LEARNING}.types'): 'corrections model own_models records',
+    ('muster.core.coordinator.execution', _LEARNING): 'training',
+    ('muster.core.rollout', _ROLLOUT): (
+        'agent comparison decoded detections gates measures pictures plans regions stages status'
+    ),
+    (_ROLLOUT, f'{_ROLLOUT}.types'): 'plans',
+    ('muster.core.demand', _DEMAND): (
+        'drift ensemble forecast history hot_spots layout posts shares volume'
+    ),
+    ('muster.core.coordinator.planning.idle', _DEMAND): 'arrivals turns waiting_places workers',
+    (_DEMAND, f'{_DEMAND}.types'): 'history',
+    (_DEMAND, 'muster.core.coordinator.planning'): 'workers',
+    ('muster.core.vehicles', _VEHICLES): (
+        'config lanes messages orders profile records relay routes work'
+    ),
+    ('muster.core.coordinator.vehicles', _VEHICLES): (
+        'alerts courtesy driver guest link sender service supervisor tasks'
+    ),
+    (_VEHICLES, f'{_VEHICLES}.types'): 'config messages profile records relay work',
 }
 """Released modules by the package that they were in, and the one that they went to."""
 
@@ -201,6 +226,18 @@ RENAMES = {
     'muster.cli.play': 'muster.scenarios.play',
     'muster.cli.campaigns': 'muster.scenarios.campaigns',
     'muster.ros.skills.workplace': 'muster.ros.skills.skill_host',
+    'muster.core.learning': _LEARNING,
+    'muster.core.coordinator.execution.learning': f'{_LEARNING}.own_learning',
+    'muster.core.coordinator.status.learned': f'{_LEARNING}.explanation',
+    'muster.core.rollout': _ROLLOUT,
+    'muster.core.demand': _DEMAND,
+    'muster.core.coordinator.planning.idle': _DEMAND,
+    'muster.core.coordinator.leader.readiness': f'{_DEMAND}.hooks',
+    'muster.core.vehicles': _VEHICLES,
+    'muster.core.coordinator.vehicles': _VEHICLES,
+    'muster.core.coordinator.planning.vehicle_plans': f'{_VEHICLES}.plans',
+    'muster.core.coordinator.leader.vehicle_bids': f'{_VEHICLES}.bids',
+    'muster.core.hierarchy.parent.vehicle_offers': f'{_VEHICLES}.offers',
     **{
         f'muster.cli.commands.{name}': 'muster.cli.client.table_commands'
         for name in ('confirm', 'evacuate', 'home', 'interrupt', 'leave', 'take_back')

@@ -12,7 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from muster.core.learning.status import of_team
+from muster.core.services.learning.status import of_team
 from muster.core.types import ConfigurationError
 from muster.scenarios.campaigns import running
 from muster.scenarios.campaigns.campaign_file import read_campaign

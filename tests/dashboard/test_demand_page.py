@@ -8,7 +8,7 @@
 import pytest
 
 from muster.core.coordinator.base.views import Controls
-from muster.core.demand.history import History, Minute, view_of
+from muster.core.services.demand.types.history import History, Minute, view_of
 
 from .page_hands import open_tab, playwright
 from .test_page import Show, browser, complaints, page, stage  # noqa: F401

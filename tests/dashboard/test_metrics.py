@@ -20,9 +20,9 @@ from muster.client.transport import Alert
 from muster.core.coordinator.base.views import Controls
 from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.task import Task
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import StationStatus
 from muster.core.types import STOPPED, TaskSpec, TaskState
-from muster.core.vehicles.messages import VehicleView
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.metrics.tasks import MOST_KINDS
 from muster.invariants import Record

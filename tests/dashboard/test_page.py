@@ -16,12 +16,12 @@ import msgspec
 import pytest
 
 from muster.core.coordinator.status.loads import LoadEntry, LoadRecord
-from muster.core.learning.model import ErrorSample
-from muster.core.learning.status import Comparison, Learning
 from muster.core.ledger.task import Task
 from muster.core.model_versions import Stage
-from muster.core.rollout.agent import LadderStatus
-from muster.core.rollout.status import Models, RolloutSummary
+from muster.core.services.learning.status import Comparison, Learning
+from muster.core.services.learning.types.model import ErrorSample
+from muster.core.services.rollout.agent import LadderStatus
+from muster.core.services.rollout.status import Models, RolloutSummary
 from muster.core.types import (
     MISSION,
     Cancel,

@@ -12,8 +12,8 @@ from msgspec.structs import replace
 from rich.console import Console
 
 from muster.core.coordinator.base.views import Controls
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.types import PauseRobot, Pose2D
-from muster.core.vehicles.messages import VehicleView
 from muster.dashboard.tables import vehicles_tables
 
 from .page_hands import assert_accessible, click_map, pixel_of, playwright

@@ -8,9 +8,9 @@ import math
 import pytest
 from tests.dispatch.plant import plant
 
-from muster.core.coordinator.planning.idle.turns import charging_orders
-from muster.core.coordinator.planning.idle.waiting_places import WaitingPlaces
-from muster.core.coordinator.planning.idle.workers import Worker
+from muster.core.coordinator.planning.workers import Worker
+from muster.core.services.demand.turns import charging_orders
+from muster.core.services.demand.waiting_places import WaitingPlaces
 from muster.core.types import IdleOrder
 
 

@@ -9,9 +9,9 @@ import msgspec
 import numpy as np
 import pytest
 
-from muster.core.demand.forecast import predict
-from muster.core.demand.history import History, Minute
-from muster.core.demand.layout import Layout
+from muster.core.services.demand.forecast import predict
+from muster.core.services.demand.layout import Layout
+from muster.core.services.demand.types.history import History, Minute
 from muster.core.types import Pose2D
 
 A, B = 'go_to@a', 'go_to@b'

@@ -5,8 +5,8 @@
 
 import pytest
 
-from muster.core.demand.history import view_of
 from muster.core.ledger.ledger import Ledger
+from muster.core.services.demand.types.history import view_of
 
 from .plant import G1, SKILLS, count, metres, plant, until
 

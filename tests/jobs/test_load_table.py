@@ -16,9 +16,9 @@ from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.ledger.loads import retention
 from muster.core.ledger.loads.transfers import steps_aboard
+from muster.core.services.vehicles.types.records import Load, VehicleRecord
 from muster.core.step_checks import load_warnings, rule_flaws, transfer_notes
 from muster.core.types import FindLoad, RemoveLoad, TaskSpec, TaskState
-from muster.core.vehicles.records import Load, VehicleRecord
 from muster.core.waits import WaitKind
 
 DELIVERY = (

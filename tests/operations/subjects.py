@@ -14,7 +14,7 @@ import pytest
 
 from muster.client import RefusedError
 from muster.core.model_versions import ModelFile, RolloutPlan, Stage
-from muster.core.rollout.plans import LADDER_FILE, version_of
+from muster.core.services.rollout.types.plans import LADDER_FILE, version_of
 from muster.core.types import Delivery, Pause, SavedJob, Schedule, Step, Stop, TaskSpec, TaskState
 
 SUBJECTS = {}

@@ -14,9 +14,9 @@ from rclpy.serialization import deserialize_message, serialize_message
 from muster.core.coordinator.base.views import Board, Controls
 from muster.core.coordinator.status.loads import LoadEntry, LoadRecord
 from muster.core.radio import MotionBound
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import StationCommand, StationStatus
 from muster.core.types import Acknowledgement, HelpRequest, Pose2D
-from muster.core.vehicles.messages import VehicleView
 from muster.ros.base import names, qos
 from muster.ros.base.operator_messages import controls_to_msg, loads_to_msg, stations_to_msg
 from muster.ros.coordinator.typed_topics import TypedTopics

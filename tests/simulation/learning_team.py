@@ -18,9 +18,9 @@ from traffic.floors import hall
 
 from muster.core.coordinator.base.effects import Send
 from muster.core.coordinator.base.wire import decode_message, unpack
-from muster.core.learning.model import Update
 from muster.core.membership.units import LearningGrant, LearningReport
 from muster.core.raft.messages import Append
+from muster.core.services.learning.types.model import Update
 from muster.core.types import Response, SteerLearning, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team

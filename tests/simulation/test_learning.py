@@ -15,9 +15,9 @@ from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.wire import encode_message
 from muster.core.hierarchy.base.plan import MOST_SEATS
 from muster.core.hierarchy.base.summary import guess
-from muster.core.learning.model import Parameter, Update
-from muster.core.learning.rounds import ROUND_S
 from muster.core.ledger.features import SUPPORTED
+from muster.core.services.learning.rounds import ROUND_S
+from muster.core.services.learning.types.model import Parameter, Update
 from muster.core.types import (
     MISSION,
     Cancel,

@@ -18,11 +18,11 @@ from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.site_rules import AreasInForce
 from muster.core.coordinator.progress_service import ProgressService
 from muster.core.coordinator.status.stuck_tasks import StuckTasks
-from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.walker import Walker
 from muster.core.operations.table import OPERATIONS
 from muster.core.progress.monitor import ProgressMonitor
 from muster.core.queues import Urgency
+from muster.core.services.vehicles.service import VehicleService
 from muster.core.types import Outcome, Pose2D
 from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import SkillStep

@@ -9,8 +9,8 @@ import json
 from pathlib import Path
 from typing import Any
 
+from muster.core.services.vehicles.types.messages import Action, OrderNode, VehicleOrder
 from muster.core.types import Pose2D
-from muster.core.vehicles.messages import Action, OrderNode, VehicleOrder
 from muster.runtime.files.team_file import read_team
 from muster.vda5050.codec import Codec, Publication
 

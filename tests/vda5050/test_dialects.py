@@ -8,8 +8,8 @@ from dataclasses import replace
 
 import pytest
 
+from muster.core.services.vehicles.types.messages import InstantAction
 from muster.core.types import ConfigurationError, Pose2D, separation
-from muster.core.vehicles.messages import InstantAction
 from muster.doctor.broker import findings_of
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.vehicles.dialect import PRESETS

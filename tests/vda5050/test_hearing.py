@@ -16,8 +16,7 @@ import pytest
 import yaml
 
 from muster.core.coordinator.base.effects import Warn
-from muster.core.types import Pose2D
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles.types.messages import (
     ActionStatus,
     Connection,
     Factsheet,
@@ -25,6 +24,7 @@ from muster.core.vehicles.messages import (
     VehicleNews,
     VehicleState,
 )
+from muster.core.types import Pose2D
 from muster.sites import load_site
 from muster.sites.writing import world_text
 from muster.vda5050.codec import MOST_BYTES, QUIET_S

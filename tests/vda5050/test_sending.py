@@ -20,9 +20,14 @@ import pytest
 import yaml
 from msgspec.structs import replace
 
+from muster.core.services.vehicles.types import messages
+from muster.core.services.vehicles.types.messages import (
+    Action,
+    InstantAction,
+    OrderNode,
+    VehicleOrder,
+)
 from muster.core.types import Pose2D
-from muster.core.vehicles import messages
-from muster.core.vehicles.messages import Action, InstantAction, OrderNode, VehicleOrder
 from muster.dashboard.editor.edits import Put, Remove, edited
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import walking_only_of

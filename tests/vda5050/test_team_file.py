@@ -9,8 +9,8 @@ import traceback
 
 import pytest
 
+from muster.core.services.vehicles.types.config import VehicleConfig
 from muster.core.types import ConfigurationError
-from muster.core.vehicles.config import VehicleConfig
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files.team_file import read_team
 

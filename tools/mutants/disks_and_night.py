@@ -157,7 +157,7 @@ DISKS_AND_NIGHT = (
     ),
     Mutant(
         'names no voters of a parent group',
-        'core/hierarchy/host.py',
+        'core/hierarchy/upper_groups.py',
         'return describe_loss(group, heard.__contains__)',
         "return ''",
         (f'{NIGHT}::test_a_squad_with_a_leader_names_the_voters_that_the_team_lacks',),

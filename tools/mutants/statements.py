@@ -13,11 +13,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 AREAS = (
-    'core/coordinator/vehicles/',
     'core/floor/',
     'core/progress/',
     'core/queues.py',
-    'core/vehicles/',
+    'core/services/vehicles/',
     'execution/',
     'runtime/backup/',
 )

@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterable
 from paho.mqtt.client import Client
 from paho.mqtt.enums import CallbackAPIVersion
 
+from muster.core.services.vehicles.types.messages import VehicleNews
 from muster.core.types import Pose2D
-from muster.core.vehicles.messages import VehicleNews
 from muster.runtime.processes.mosquitto import LOOPBACK
 from muster.simulation.vehicles.vehicle import TOUCHED, ModelledVehicle
 from muster.simulation.vehicles.wire import Wire

@@ -62,7 +62,8 @@ from muster.core.ledger.task import Task
 from muster.core.model_versions import RolloutAction
 from muster.core.operations.table import OPERATIONS
 from muster.core.remedies import Remedy
-from muster.core.rollout.status import Models
+from muster.core.services.rollout.status import Models
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import StationStatus
 from muster.core.types import (
     MusterError,
@@ -74,7 +75,6 @@ from muster.core.types import (
     TaskId,
     TaskState,
 )
-from muster.core.vehicles.messages import VehicleView
 from muster.runtime.site_listing import PlaceRecord, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 

@@ -41,7 +41,7 @@ from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.history import Action
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
-from muster.core.rollout.status import Models
+from muster.core.services.rollout.status import Models
 from muster.core.types import (
     UNREADABLE,
     ConfigurationError,

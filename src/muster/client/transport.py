@@ -19,7 +19,8 @@ from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
 from muster.core.remedies import Remedy
-from muster.core.rollout.status import Models
+from muster.core.services.rollout.status import Models
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import StationStatus
 from muster.core.types import (
     Delivery,
@@ -34,7 +35,6 @@ from muster.core.types import (
     TaskId,
     TaskResult,
 )
-from muster.core.vehicles.messages import VehicleView
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 

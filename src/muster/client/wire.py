@@ -25,6 +25,7 @@ from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
 from muster.core.parameters import is_too_deep
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import StationStatus
 from muster.core.types import (
     Delivery,
@@ -40,7 +41,6 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
-from muster.core.vehicles.messages import VehicleView
 from muster.runtime.site_listing import PlaceRecord, SkillRecord
 
 PREFIX = '/api/v1'

@@ -16,8 +16,8 @@ from muster.core.coordinator.base.views import ResourceView, RobotSummary, Robot
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
 from muster.core.missions import step_in_words
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.types import RobotId, Severity, Stop, TaskSpec, TaskState
-from muster.core.vehicles.messages import VehicleView
 from muster.invariants.record import Record
 
 STATE_STYLES = {

@@ -11,9 +11,9 @@ import time
 from pathlib import Path
 
 from muster.core.coordinator.base.effects import Warn
-from muster.core.coordinator.base.events import VehicleHeard
+from muster.core.services.vehicles.types.events import VehicleHeard
+from muster.core.services.vehicles.types.messages import Connection, VehicleState
 from muster.core.types import ConfigurationError, RobotId
-from muster.core.vehicles.messages import Connection, VehicleState
 from muster.doctor.findings import Finding
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.vehicles.dialect import Dialect

@@ -11,9 +11,9 @@ from pathlib import Path
 
 import numpy as np
 
-from muster.core.rollout.comparison import MEASURES, MakeMeasure
-from muster.core.rollout.decoded import BestClass, DecodedDetections
-from muster.core.rollout.measures import Array, Difference, Measure, OwnMeasure
+from muster.core.services.rollout.comparison import MEASURES, MakeMeasure
+from muster.core.services.rollout.decoded import BestClass, DecodedDetections
+from muster.core.services.rollout.measures import Array, Difference, Measure, OwnMeasure
 from muster.core.types import ConfigurationError
 from muster.models.functions import find_function as find_function
 from muster.models.serving.ladder_file import LadderFile

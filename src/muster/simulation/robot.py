@@ -39,13 +39,11 @@ from muster.core.coordinator.base.effects import (
 from muster.core.coordinator.base.events import (
     EnvelopeReceived,
     Event,
-    ModelsSensed,
     Persisted,
     ProcessEnded,
     RequestReceived,
     SearchEnded,
     StorageFailed,
-    VehicleStopAsked,
 )
 from muster.core.coordinator.base.replica import Replica, belongs
 from muster.core.coordinator.base.sites import SitePrepared
@@ -59,7 +57,8 @@ from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.config import REPLACED_S
-from muster.core.rollout.agent import LadderStatus
+from muster.core.services.rollout.types.orders import LadderStatus, ModelsSensed
+from muster.core.services.vehicles.types.events import VehicleStopAsked
 from muster.core.stops.keeper import StopKeeper
 from muster.core.stops.table import NO_STOPS, Stops
 from muster.core.trust.keyring import Cover, Keyring

@@ -3,7 +3,7 @@
 
 """VDA 5050 on the wire: the messages of versions 2.0, 2.1 and 3.0, and the connection to a broker.
 
-`codec` translates between MQTT messages and the values of `muster.core.vehicles`, without I/O.
+`codec` translates between MQTT messages and the values of the vehicles' service, without I/O.
 Only `link` does I/O, and only it needs the extra `[vda5050]`.
 
 A member without the broker starts and works, raises `broker_disconnected` with the cause, and

@@ -15,15 +15,15 @@ import msgspec
 
 from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
-from muster.core.coordinator.base.events import VehicleHeard
-from muster.core.types import RobotId
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles.types.events import VehicleHeard
+from muster.core.services.vehicles.types.messages import (
     Connection,
     OrderNode,
     VehicleCommand,
     VehicleNews,
     VehicleOrder,
 )
+from muster.core.types import RobotId
 from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World

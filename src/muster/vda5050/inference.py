@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from muster.core.services.vehicles.types.messages import AT_NODE_M, START_PAUSE, STOP_PAUSE
 from muster.core.types import Pose2D
-from muster.core.vehicles.messages import AT_NODE_M, START_PAUSE, STOP_PAUSE
 from muster.runtime.files.vehicles.dialect import Dialect
 from muster.vda5050.messages import State
 

@@ -8,9 +8,14 @@ from __future__ import annotations
 import math
 from collections.abc import Collection, Iterable
 
+from muster.core.services.vehicles.orders import cancel_id
+from muster.core.services.vehicles.types.messages import (
+    ActionStatus,
+    Factsheet,
+    VehicleError,
+    VehicleState,
+)
 from muster.core.types import Pose2D
-from muster.core.vehicles.messages import ActionStatus, Factsheet, VehicleError, VehicleState
-from muster.core.vehicles.orders import cancel_id
 from muster.vda5050.messages import ActionState, Error, Load, Sheet, State
 
 MOST_ACTIONS, MOST_ERRORS, MOST_CHARACTERS = 200, 20, 300

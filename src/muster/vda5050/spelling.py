@@ -9,7 +9,12 @@ that the vehicle does not show try the others in turn. What has worked is used f
 
 from __future__ import annotations
 
-from muster.core.vehicles.messages import ActionStatus, InstantAction, VehicleOrder, VehicleState
+from muster.core.services.vehicles.types.messages import (
+    ActionStatus,
+    InstantAction,
+    VehicleOrder,
+    VehicleState,
+)
 from muster.runtime.files.vehicles.dialect import CONTROLS, Blocking, Dialect, InstantKey
 
 KEYS: tuple[InstantKey, ...] = ('both', 'actions', 'instantActions')

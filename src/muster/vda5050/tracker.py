@@ -11,8 +11,8 @@ from datetime import timezone
 
 from msgspec.structs import replace
 
+from muster.core.services.vehicles.types.messages import VehicleState
 from muster.core.types import Pose2D, separation
-from muster.core.vehicles.messages import VehicleState
 from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.vehicles.section import VehicleEntry
 from muster.vda5050.inference import EdgeHistory, PauseHistory

@@ -14,10 +14,9 @@ from collections.abc import Callable, Generator, Iterator
 from dataclasses import dataclass
 from typing import Any, TypeAlias, TypeVar
 
-from muster.core.coordinator.base.events import VehicleHeard
-from muster.core.types import Pose2D
-from muster.core.vehicles import orders
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles import orders
+from muster.core.services.vehicles.types.events import VehicleHeard
+from muster.core.services.vehicles.types.messages import (
     CANCEL_ORDER,
     START_PAUSE,
     STATE_REQUEST,
@@ -29,6 +28,7 @@ from muster.core.vehicles.messages import (
     VehicleOrder,
     VehicleState,
 )
+from muster.core.types import Pose2D
 from muster.runtime.files.vehicles.dialect import CONTROLS, PRESETS, Dialect
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
 from muster.runtime.files.world_file import World

@@ -13,7 +13,7 @@ from typing import Any
 import msgspec
 from msgspec.structs import replace
 
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles.types.messages import (
     AT_NODE_M,
     Action,
     InstantAction,

@@ -5,9 +5,9 @@
 
 from collections.abc import Callable, Sequence
 
-from muster.core.learning.learner import Learner
-from muster.core.learning.model import TeamModel, Update
-from muster.core.learning.rounds import Aggregator
+from muster.core.services.learning.learner import Learner
+from muster.core.services.learning.rounds import Aggregator
+from muster.core.services.learning.types.model import TeamModel, Update
 
 
 class Federation:

@@ -18,9 +18,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from muster.core import alerts
-from muster.core.demand.history import Minute
 from muster.core.floor.messages import Hold, Strip
-from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import (
     AcknowledgeAlert,
     AdmitRobot,
@@ -112,6 +110,9 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import LIFE, Task
 from muster.core.model_versions import ModelFile, RolloutPlan, Rollouts, Stage, Version
+from muster.core.services.demand.types.history import Minute
+from muster.core.services.learning.types.model import TeamModel
+from muster.core.services.vehicles.types.records import VehicleRecord
 from muster.core.stops.table import OpenStop, Stops
 from muster.core.time_steps import Cause, TimeStep
 from muster.core.types import (
@@ -138,7 +139,6 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
-from muster.core.vehicles.records import VehicleRecord
 
 ROBOTS = ('a', 'b', 'c', 'z')
 TASKS = ('task_0001', 'task_0002', 'task_0003', 'task_0099')

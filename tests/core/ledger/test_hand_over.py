@@ -26,8 +26,8 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.features import SUPPORTED
 from muster.core.ledger.hand_over.turns import is_awaited, loaded_with, withheld
 from muster.core.ledger.ledger import Ledger
+from muster.core.services.vehicles.types.records import VehicleRecord
 from muster.core.types import Cargo, Outcome, Progress, RobotProfile, Schedule, Stop, TaskState
-from muster.core.vehicles.records import VehicleRecord
 
 LOAD, CARRY, UNLOAD = 1, 2, 3
 ROBOT = {LOAD: 'a', CARRY: 'v', UNLOAD: 'b'}

@@ -6,7 +6,7 @@
 import numpy as np
 import pytest
 
-from muster.core.rollout.comparison import MEASURES, Comparison
+from muster.core.services.rollout.comparison import MEASURES, Comparison
 
 GATE = 0.25
 

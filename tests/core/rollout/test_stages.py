@@ -9,8 +9,8 @@ from tests.core.coordinator.team import team_at_work, with_task
 
 from muster.core.coordinator.base.events import ModelsSensed
 from muster.core.model_versions import LADDER_FILE, Gates, ModelFile, Phase, RolloutPlan, Stage
-from muster.core.rollout.agent import LadderStatus
-from muster.core.rollout.plans import version_of
+from muster.core.services.rollout.agent import LadderStatus
+from muster.core.services.rollout.types.plans import version_of
 from muster.core.types import Outcome, StartRollout, SteerRollout
 from muster.simulation.run import TeamRun
 

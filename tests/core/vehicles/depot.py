@@ -12,14 +12,14 @@ from tests.core.ledger.stage import Stage, name
 from tests.small_sites import STREET
 
 from muster.core.coordinator.base.events import BrokerLinked, VehicleHeard, VehicleStopAsked
-from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.controller import TrafficController
 from muster.core.ledger.commands import Award, AwardTasks, JoinRobot, SetFloor
 from muster.core.ledger.features import SUPPORTED
+from muster.core.services.vehicles.service import VehicleService
+from muster.core.services.vehicles.types.config import VehicleConfig
+from muster.core.services.vehicles.types.messages import ActionStatus, VehicleOrder
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, Stop
-from muster.core.vehicles.config import VehicleConfig
-from muster.core.vehicles.messages import ActionStatus, VehicleOrder
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files.team_file import Team
 

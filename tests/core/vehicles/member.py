@@ -5,8 +5,8 @@
 
 from types import SimpleNamespace
 
-from muster.core.coordinator.vehicles.link import Link
-from muster.core.vehicles.config import VehicleConfig
+from muster.core.services.vehicles.link import Link
+from muster.core.services.vehicles.types.config import VehicleConfig
 
 from .values import record
 

@@ -5,11 +5,17 @@
 
 import pytest
 
+from muster.core.services.vehicles.types.config import VehicleConfig
+from muster.core.services.vehicles.types.messages import Factsheet
+from muster.core.services.vehicles.types.profile import described
+from muster.core.services.vehicles.types.work import (
+    STANDARD_ACTIONS,
+    CannotDoError,
+    Leg,
+    is_loaded,
+    legs_of,
+)
 from muster.core.types import Step, Stop, TaskSpec
-from muster.core.vehicles.config import VehicleConfig
-from muster.core.vehicles.messages import Factsheet
-from muster.core.vehicles.profile import described
-from muster.core.vehicles.work import STANDARD_ACTIONS, CannotDoError, Leg, is_loaded, legs_of
 
 CART, NEEDS = VehicleConfig('cart'), {'scan': ['camera'], 'carry_parcel': ['hands'], 'go_to': []}
 

@@ -7,8 +7,8 @@ import pytest
 from pytest import approx
 from tests.plane import ticks
 
-from muster.core.vehicles.messages import Connection, Factsheet
-from muster.core.vehicles.relay import Estop, LinkReport, SpeakFor
+from muster.core.services.vehicles.types.messages import Connection, Factsheet
+from muster.core.services.vehicles.types.relay import Estop, LinkReport, SpeakFor
 
 from .member import Member
 from .values import PREVIOUS, order, record, state

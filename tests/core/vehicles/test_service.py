@@ -10,8 +10,8 @@ from tests.plane import first, pose, ticks
 
 from muster.core.coordinator.base.events import BrokerLinked, VehicleHeard
 from muster.core.ledger import commands
+from muster.core.services.vehicles.types.messages import ActionStatus, Connection, VehicleError
 from muster.core.types import Pause, Step, Stop, TaskState
-from muster.core.vehicles.messages import ActionStatus, Connection, VehicleError
 from muster.core.waits import WaitKind
 
 from .depot import Depot

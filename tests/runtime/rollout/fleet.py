@@ -15,8 +15,8 @@ from tests.waiting import wait_until
 from muster.core.ledger import commands
 from muster.core.ledger.ledger import Ledger
 from muster.core.model_versions import Gates, RolloutPlan
-from muster.core.rollout.agent import RolloutAgent
-from muster.core.rollout.stages import StagePlanner
+from muster.core.services.rollout.agent import RolloutAgent
+from muster.core.services.rollout.stages import StagePlanner
 from muster.core.transfer.messages import Fetch, Query
 from muster.core.transfer.uploader import Uploader
 from muster.models.rollout.folder import ModelFolder

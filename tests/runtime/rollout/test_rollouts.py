@@ -17,7 +17,7 @@ from tests.waiting import wait_until
 from tiny_models import write_onnx
 
 from muster.core.model_versions import LADDER_FILE, Phase, Stage
-from muster.core.rollout.plans import version_of
+from muster.core.services.rollout.types.plans import version_of
 from muster.core.transfer.messages import Data
 from muster.core.types import ConfigurationError
 from muster.models.rollout import versions

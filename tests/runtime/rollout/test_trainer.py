@@ -9,8 +9,8 @@ import numpy as np
 import pytest
 from tests.waiting import wait_until
 
-from muster.core.learning.own_models import Fit, OwnModel, Training
 from muster.core.model_versions import ModelFile
+from muster.core.services.learning.types.own_models import Fit, OwnModel, Training
 from muster.core.transfer.pacing import TokenBucket
 from muster.core.types import ConfigurationError
 from muster.models.rollout.folder import ModelFolder

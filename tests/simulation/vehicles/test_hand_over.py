@@ -13,9 +13,9 @@ from tests.simulation.vehicles.yard import YARD, Yard
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.planning.meeting_spots import spot_beside
-from muster.core.coordinator.vehicles import courtesy, guest
 from muster.core.ledger.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.task import Task
+from muster.core.services.vehicles import courtesy, guest
 from muster.core.types import (
     Cancel,
     Interrupt,

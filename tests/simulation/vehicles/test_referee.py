@@ -9,8 +9,8 @@ import pytest
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import EndTask
+from muster.core.services.vehicles.types.messages import InstantAction, OrderNode, VehicleOrder
 from muster.core.types import Outcome, Pose2D
-from muster.core.vehicles.messages import InstantAction, OrderNode, VehicleOrder
 from muster.simulation.vehicles.faults import BrokerCut
 from muster.simulation.vehicles.fleet import VehicleSetup
 from muster.simulation.vehicles.vehicle import VehicleTraits

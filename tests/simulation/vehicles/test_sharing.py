@@ -6,7 +6,8 @@
 import pytest
 from msgspec.structs import replace
 
-from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
+from muster.core.services.vehicles.plans import VehiclePlans
+from muster.core.services.vehicles.types.messages import OrderNode, VehicleOrder
 from muster.core.types import (
     CONFIRM,
     MISSION,
@@ -19,7 +20,6 @@ from muster.core.types import (
     TaskState,
     separation,
 )
-from muster.core.vehicles.messages import OrderNode, VehicleOrder
 from muster.runtime.files.world_file import World
 from muster.simulation.vehicles.faults import BrokerCut
 from muster.simulation.vehicles.fleet import VehicleSetup

@@ -9,8 +9,8 @@ from itertools import pairwise
 import pytest
 from tests.inputs.stepped_run import SteppedRun
 
+from muster.core.services.vehicles.types.messages import VehicleError
 from muster.core.types import Cancel, PauseRobot, TaskState, separation
-from muster.core.vehicles.messages import VehicleError
 from muster.simulation.faults import Crash
 from muster.simulation.vehicles import faults
 from muster.simulation.vehicles.fleet import VehicleSetup

@@ -7,8 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.types import Pose2D
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles.types.messages import (
     Action,
     ActionStatus,
     Factsheet,
@@ -16,6 +15,7 @@ from muster.core.vehicles.messages import (
     OrderNode,
     VehicleOrder,
 )
+from muster.core.types import Pose2D
 from muster.simulation.vehicles.vehicle import ModelledVehicle, VehicleTraits
 
 PICK = Action('a', 'pick')

@@ -23,7 +23,7 @@ from muster.runtime.files.path_option import UserPath
 from muster.runtime.preparation import prepare_at_first_use
 
 if TYPE_CHECKING:
-    from muster.core.rollout.agent import LadderStatus
+    from muster.core.services.rollout.types.orders import LadderStatus
 
 _COUNT, _AMOUNT = click.IntRange(min=0, max=10**9), click.FloatRange(min=0)
 _FILE = UserPath(exists=True, dir_okay=False, path_type=Path)

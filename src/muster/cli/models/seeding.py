@@ -27,8 +27,8 @@ from muster.client.ros.live_runs import team_environment
 from muster.client.ros.model_observer import ModelObserver
 from muster.client.ros.ros_session import RosSession
 from muster.core.model_versions import Gates, RolloutPlan, Stage
-from muster.core.rollout.plans import plan_flaws
-from muster.core.rollout.status import Models, RolloutSummary
+from muster.core.services.rollout.status import Models, RolloutSummary
+from muster.core.services.rollout.types.plans import plan_flaws
 from muster.core.transfer.messages import Fetch, Message, Outgoing, Query
 from muster.core.transfer.uploader import Uploader
 from muster.core.types import ConfigurationError, StartRollout

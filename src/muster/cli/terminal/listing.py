@@ -14,9 +14,9 @@ from muster.client.transport import Alert
 from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.task import Task
-from muster.core.rollout.status import RolloutSummary
+from muster.core.services.rollout.status import RolloutSummary
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.types import RobotId, Stop
-from muster.core.vehicles.messages import VehicleView
 
 UNTOLD = ('rank', 'group', 'ready', 'ended', 'failed_by', 'avoid', 'failed_on', 'account')
 """What the ledger holds of a task and muster_msgs/Task does not."""

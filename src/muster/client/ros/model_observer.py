@@ -12,7 +12,7 @@ import msgspec
 from rclpy.node import Node
 from std_msgs.msg import String
 
-from muster.core.rollout.status import Models, RobotModels, merged
+from muster.core.services.rollout.status import Models, RobotModels, merged
 from muster.core.types import UNREADABLE
 from muster.ros.base import names, qos
 

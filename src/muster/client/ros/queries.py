@@ -18,7 +18,7 @@ from muster.client.ros.team_link import FIND_S, LATCHED_S, Job, TeamLink, until
 from muster.client.transport import ANSWER_S, StopReport
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.loads import LoadRecord
-from muster.core.rollout.status import Models
+from muster.core.services.rollout.status import Models
 from muster.core.types import RobotId, SavedJob, ScheduleStatus, TaskId
 from muster.ros.base.conversions import explanation_from_msg, text_to_msg
 

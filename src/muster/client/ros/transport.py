@@ -41,7 +41,7 @@ from muster.client.transport import (
 )
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.loads import LoadRecord
-from muster.core.rollout.status import Models
+from muster.core.services.rollout.status import Models
 from muster.core.types import (
     Request,
     Response,

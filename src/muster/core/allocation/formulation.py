@@ -28,7 +28,7 @@ from muster.core.allocation.outline import Outlines
 from muster.core.allocation.problem import Ints, Problem, make_problem
 from muster.core.allocation.search import Plan, plan_of
 from muster.core.allocation.tables import NEVER, Tables, tables
-from muster.core.learning.corrections import STATED, Corrections
+from muster.core.services.learning.types.corrections import STATED, Corrections
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.sizes import FITS_ANY_SITE_M
 from muster.core.types import Pose2D, RobotId, RobotProfile, TaskId, TaskSpec

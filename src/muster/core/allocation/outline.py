@@ -16,8 +16,8 @@ import scipy
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.allocation.mission_profile import kinds_of, missing_skill, skill_of
-from muster.core.learning.corrections import STATED, Corrections
-from muster.core.learning.records import load_of
+from muster.core.services.learning.types.corrections import STATED, Corrections
+from muster.core.services.learning.types.records import load_of
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, TaskId, TaskSpec
 

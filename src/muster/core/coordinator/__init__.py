@@ -3,6 +3,6 @@
 
 """One robot's coordinator: `machine` composes the subpackages into one state machine.
 
-May import the rest of the core but `hierarchy`. Inside: machine > leader > requests > status >
-execution > leaderless > planning > peers > base.
+May import the rest of the core but `hierarchy`. Inside: machine > inbox > leader > requests >
+status > execution > leaderless > planning > peers > base.
 """

@@ -32,7 +32,6 @@ from muster.core.coordinator.progress_service import ALERTS, ProgressService
 from muster.core.coordinator.radio.own_crossing import OwnCrossing
 from muster.core.coordinator.radio.service import RadioService
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.config import LAPSE_S, REFILL_M
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.graph import FloorGraph
@@ -50,9 +49,9 @@ from muster.core.floor.work import Work
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
 from muster.core.queues import TeamQueues
+from muster.core.services.interface import NO_SERVICES, Services, Source
 from muster.core.site.rules import RouteConditions
 from muster.core.types import GroupId, Instant, Pose2D, ProtocolError, RobotId, TaskId
-from muster.core.vehicles.relay import LinkReport, SpeakFor
 
 KINDS = 'floor.'
 """What the kinds of all its messages begin with."""
@@ -109,7 +108,7 @@ class FloorService:
     top : the robot's replica of the team's ledger, if it has one.
     seats : the robots that may lead the team.
     current : the floor of the site that `top` names; None while the robot lacks that version.
-    vehicles : makes the service for the team's vehicles from the outbox, if it has any.
+    services : builds those that speak for guests on the floor, from the outbox.
     explain : tells why a task waits, from the ledgers that the robot has.
     groups : the robot's squad and the groups above it, each with its replica if it has one.
     """
@@ -123,7 +122,7 @@ class FloorService:
         top: Callable[[], Replica | None],
         seats: Callable[[], Collection[RobotId]],
         current: Callable[[], FloorGraph | None] | None = None,
-        vehicles: Callable[[Outbox], VehicleService] | None = None,
+        services: Callable[[Outbox], Services] = lambda outbox: NO_SERVICES,
         explain: Callable[[TaskId], Explanation | None] = lambda task_id: None,
         groups: Callable[[], Mapping[GroupId, Replica | None]] = dict,
     ) -> None:
@@ -134,14 +133,16 @@ class FloorService:
         self.work = Work()
         """What its controllers have done."""
         self.outbox = Outbox(me)
-        self.vehicles = vehicles(self.outbox) if vehicles is not None else None
-        self._vehicle_names = self.vehicles.names if self.vehicles is not None else frozenset()
+        self.services = services(self.outbox)
+        guests = {name: at for one in self.services for name, at in one.guests.items()}
+        self._guests = frozenset(guests)
+        self._starts = {**starts, **{name: at for name, at in guests.items() if at is not None}}
         self.due = math.inf
         """Steady time at which `tick` is next needed."""
         self.intent: Intent | None = None
         """The coordinator's at the last tick. Another one makes a tick due."""
         self._me, self._graph, self._rng, self._top, self._seats = me, graph, rng, top, seats
-        self._starts, self._current = starts, current or (lambda: graph)
+        self._current = current or (lambda: graph)
         self._life = rng.getrandbits(31)
         self._crossing, self._radio = OwnCrossing(self._life, groups), RadioService()
         self._request: FloorRequest | None = None
@@ -180,6 +181,11 @@ class FloorService:
         if request is not None:
             self._request, self.due, self._reports_at = request, -math.inf, -math.inf
 
+    def take(self, event: object, now: Instant, source: Source = Source()) -> None:
+        """Give its services an event or a message."""
+        if self.services.step(event, now, source):
+            self.due = -math.inf
+
     def heard(self, event: EnvelopeReceived, coordinator: Coordinator, at: Instant) -> None:
         """Take an envelope of the floor's kinds; ProtocolError if it holds anything else."""
         now, self._lag_s = at.steady, at.lag_s
@@ -213,8 +219,8 @@ class FloorService:
             self._control(config or coordinator.config, coordinator.time.now.node, now)
             if not self.outbox.own:
                 break
-        if self.vehicles is not None:
-            self._serve_vehicles(self.vehicles, coordinator, config or coordinator.config, now)
+        if self._guests:
+            self._serve_guests(coordinator, config or coordinator.config, now)
         self.due = -math.inf if self.outbox.own else self.due
         return self.outbox.drain(now)
 
@@ -225,24 +231,15 @@ class FloorService:
         )
         self._lost_at = {name: self._lost_at.get(name, now) for name in lost}
 
-    def _serve_vehicles(
-        self,
-        vehicles: VehicleService,
-        coordinator: Coordinator,
-        config: CoordinatorConfig,
-        now: float,
+    def _serve_guests(
+        self, coordinator: Coordinator, config: CoordinatorConfig, now: float
     ) -> None:
         at = Instant(now, coordinator.time.now.node, self._lag_s)
-        if config.stops is not None:
-            stops = top.ledger.duty.stops if (top := self._top()) is not None else None
-            if stops is not None and stops is not config.stops.committed:
-                config.stops.learn(stops, now)
-            vehicles.link.follow(config.stops.known)
-        due = vehicles.tick(config, self._top(), self.controller, coordinator.watch, at)
-        for alert in vehicles.alerts(at):
+        due = min(x.serve(config, self.controller, coordinator.watch, at) for x in self.services)
+        for alert in (alert for one in self.services for alert in one.alerts(at)):
             self._warn(alert)
         walkers = self.controller.walkers if self.controller is not None else {}
-        asking = (walkers[x] for x in vehicles.names & walkers.keys())
+        asking = (walkers[x] for x in self._guests & walkers.keys())
         if any(one.request.needs_floor and not one.waits_for for one in asking):
             self._round_at = min(self._round_at, self._decided_at + ROUND_S)
             due = min(due, max(self._round_at, now + 0.02))
@@ -266,12 +263,9 @@ class FloorService:
             case FloorRedirect(controller=controller):
                 if sender == self._contact and controller not in ('', sender):
                     self._contact = controller
-            case LinkReport() if self.vehicles is not None:
-                self.vehicles.link.reported(sender, order, message, now)
-                self.due = -math.inf if message.news or message.stops else self.due
-            case SpeakFor() if self.vehicles is not None:
-                self.vehicles.link.asked(sender, order, message, self._top(), now)
-                self.due = -math.inf
+            case _ if type(message) in self.services.takes:
+                at = Instant(now, coordinator.time.now.node, self._lag_s)
+                self.take(message, at, Source(sender, order))
             case _:
                 raise ProtocolError(f'{type(message).__name__} is not about the floor')
 
@@ -283,7 +277,7 @@ class FloorService:
             return
         if coordinator.namesake or coordinator.replica.has_left:
             return
-        if coordinator.is_making_room:
+        if coordinator.floor.is_making_room:
             walks = request.goals is not None
             request = replace(request, goals=None, path=None, needs_floor=walks, is_working=False)
         is_answered = self._grant is not None and now < self._grant.heard_at + LAPSE_S
@@ -300,11 +294,11 @@ class FloorService:
             self._life,
             now,
             request,
-            coordinator.can_make_room,
+            coordinator.floor.can_make_room,
             self.intent,
-            evacuee=coordinator.evacuee,
+            evacuee=coordinator.floor.evacuee,
             begun=coordinator.departure.begun,
-            urgency=coordinator.urgency if request.goals else None,
+            urgency=coordinator.floor.urgency if request.goals else None,
             waited_s=round(work_now - self._wants[1]) if request.goals else 0,
             radio=self._crossing.report(coordinator, now),
         )
@@ -318,7 +312,7 @@ class FloorService:
         else:
             due = sent.sent_at + period_s
         if now >= due - 0.01:
-            self._sent, due = coordinator.with_progress(report, work_now), now + period_s
+            self._sent, due = coordinator.floor.with_progress(report, work_now), now + period_s
             if contact:
                 self.outbox.send(contact, self._sent)
         self._reports_at = due
@@ -411,7 +405,7 @@ class FloorService:
                 self._graph,
                 top.ledger.floor,
                 now,
-                self._vehicle_names | top.ledger.vehicles.keys(),
+                self._guests | top.ledger.vehicles.keys(),
                 self._starts,
                 self.work,
             )
@@ -452,7 +446,7 @@ class FloorService:
             self._unanswered.add(sender)
 
     def _belongs(self, robot: RobotId, top: Replica) -> bool:
-        return robot in self._vehicle_names or top.ledger.may_hold_floor(robot)
+        return robot in self._guests or top.ledger.may_hold_floor(robot)
 
     def _control(self, config: CoordinatorConfig, team_now: float, now: float) -> None:
         top, controller = self._follow_term(now - self._lag_s), self.controller
@@ -494,7 +488,7 @@ class FloorService:
             monitor.is_loading = controller.is_loading
             monitor.dead_spots = controller.coverage.closed
             of_radio = partial(self._radio.alerts, config, ledger, controller, at.work)
-            has_broker = self.vehicles is None or self.vehicles.has_broker(at)
+            has_broker = all(one.can_reach_guests(at) for one in self.services)
             for alert in self.progress.tick(config, ledger, at, of_radio, has_broker):
                 self._warn(alert)
             controller.note_stalls(monitor.stuck, monitor.deadlocked)

@@ -16,23 +16,17 @@ import dataclasses
 import math
 import random
 from collections.abc import Callable, Iterable, Sequence
-from itertools import starmap
 
 import msgspec
 
 from muster.core.allocation.config import AUCTION
-from muster.core.allocation.consensus_bundle import Standings
-from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, SwitchSite, Warn
 from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
     Event,
-    ModelsSensed,
-    ModelTrained,
     Persisted,
-    RecordsRead,
     RequestReceived,
     SearchEnded,
     SkillEnded,
@@ -42,9 +36,8 @@ from muster.core.coordinator.base.events import (
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
-from muster.core.coordinator.base.running import Errand
 from muster.core.coordinator.base.sites import SiteLibrary, SitePrepared
-from muster.core.coordinator.base.team_time import SQUAD, TeamTime
+from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.views import (
     DiskView,
     GroupView,
@@ -52,20 +45,11 @@ from muster.core.coordinator.base.views import (
     TalkView,
     TeamView,
 )
-from muster.core.coordinator.base.wire import (
-    ClaimMade,
-    HelpReport,
-    PeerMessage,
-    RaftMessage,
-    RequestForwarded,
-    decode_message,
-    unpack,
-)
+from muster.core.coordinator.execution.floor_liaison import FloorLiaison
 from muster.core.coordinator.execution.forecast import Forecast
-from muster.core.coordinator.execution.learning import OwnLearning
 from muster.core.coordinator.execution.performer import Performer
 from muster.core.coordinator.execution.position_alert import PositionAlert
-from muster.core.coordinator.execution.right_of_way import urgency_of
+from muster.core.coordinator.inbox import Inbox
 from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.coordinator.peers.accord import Accord
@@ -74,82 +58,50 @@ from muster.core.coordinator.peers.disk_alert import DiskAlert
 from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, LeaderAlert
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.name_watch import NameWatch
-from muster.core.coordinator.peers.registrar import later_life
+from muster.core.coordinator.peers.registrar import part_if_told
 from muster.core.coordinator.peers.release_alert import ReleaseAlert
 from muster.core.coordinator.peers.terms import terms_of
-from muster.core.coordinator.planning.blocked_routes import route_waits
 from muster.core.coordinator.planning.file_check import FileCheck
 from muster.core.coordinator.planning.rerouting import Rerouting
 from muster.core.coordinator.planning.site_alerts import SiteAlerts
-from muster.core.coordinator.planning.site_rules import barring_areas
-from muster.core.coordinator.planning.unknown import missing_capability
+from muster.core.coordinator.released_accessors import ReleasedAccessors
 from muster.core.coordinator.requests.intake import flaw_in_form
-from muster.core.coordinator.status.explanation import Explanation, explain
-from muster.core.coordinator.status.learned import with_learned
+from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
 from muster.core.coordinator.status.result_copies import ResultCopies
-from muster.core.floor.messages import Evacuee, FloorGrant, FloorRedirect, FloorReport
-from muster.core.learning.learner import Memory
-from muster.core.learning.model import Update
-from muster.core.learning.own_models import Training
-from muster.core.learning.status import Learning
-from muster.core.ledger.features import shortfall
+from muster.core.coordinator.task_explainer import TaskExplainer
+from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.history import HistoryRecorder
 from muster.core.ledger.ledger import Applied, Ledger
-from muster.core.ledger.state import DOCK
 from muster.core.ledger.task import Task
 from muster.core.membership.accrual import LinkView
-from muster.core.membership.admission import Farewell, JoinAnswered, JoinAsked, RollCall
-from muster.core.membership.clocks import ClockReport, Reading, TimeTold
-from muster.core.membership.messages import Grant, Heartbeat, Namesake
-from muster.core.membership.swim import Ack, Ask, Nack, Ping
-from muster.core.membership.units import (
-    AskThere,
-    HomeAsked,
-    HomeGiven,
-    SeatGiven,
-    UnitGrant,
-    UnitReport,
-)
+from muster.core.membership.clocks import Reading
 from muster.core.membership.watch import Watch
 from muster.core.progress.obstructions import Obstructions
-from muster.core.queues import KnownQueues, Urgency
-from muster.core.radio import NO_ATTEMPT
-from muster.core.raft.messages import Append, AppendReply
-from muster.core.rollout.agent import ModelOrder, RolloutAgent
+from muster.core.queues import KnownQueues
+from muster.core.services.interface import NO_SERVICES, MemberContext, Services
+from muster.core.services.table import build_services
 from muster.core.site.roadmap import Roadmap
 from muster.core.stops.table import Stops
 from muster.core.types import (
     ApplySite,
     Blocker,
     Instant,
-    Outcome,
-    Pose2D,
-    ProtocolError,
     Request,
     RobotId,
     RobotReport,
     SetEvacuation,
-    StrangerError,
     TaskId,
-    TaskState,
 )
-from muster.core.vehicles.relay import LinkReport, SpeakFor
-from muster.core.waits import Wait, WaitKind
 
 WORK_S = 0.15
 """[s] after which a tick or a report of the body has the robot's work looked through, though
 nothing has asked for that."""
 TICK_S = 0.25
 """[s] between ticks at most: failure detection and alerts have no timers of their own."""
-_ABOUT_NAMES = frozenset((Namesake, RollCall, JoinAsked))
-_NOT_ABOUT_WORK = frozenset(
-    (Append, AppendReply, Ping, Ask, Ack, Nack, Heartbeat, Grant, ClockReport)
-)
-"""Regular messages: they concern the robot's own work only if they bring news."""
 
 
-class Coordinator:
+class Coordinator(ReleasedAccessors):
     """The machine of one robot, from the start of its process to its end.
 
     Parameters
@@ -237,17 +189,30 @@ class Coordinator:
         self.leader_alert = LeaderAlert(*parts, self._lookout, now.steady)
         self._disk_alert = DiskAlert(self.replica.raft.state.durability, self._outbox, now.steady)
         self.release_alert = ReleaseAlert(self._outbox)
-        self._models = RolloutAgent(config.me, config.profile.squad)
         self._forecast = Forecast(self._performer.state, self.departure)
-        self._learning = OwnLearning(mine, self.ledger, self._outbox) if config.learning else None
+        context = MemberContext(mine, self.replica, self._outbox, self._performer.state)
+        self.services = build_services(context)
+        self.floor = FloorLiaison(config, self.ledger, self._performer)
+        self._explainer = TaskExplainer(config, self.ledger, self._performer, self.file_check)
         self._position_alert = PositionAlert(roadmap, self._outbox, config.poll_scale)
         self._site_alerts = SiteAlerts(config, self.ledger, self.sites, self._outbox)
         self.result_copies = ResultCopies(config.me, self.ledger)
         self._clock = ClockReporter(self._outbox, self.time)
-        self._leader_in_way: dict[RobotId, Pose2D] = {}
-        """Where the newest leader stood by its last grant, if that blocks a lane."""
-        self._lives: dict[RobotId, int] = {}
-        self._leader: RobotId = ''
+        self._inbox = Inbox(
+            config.me,
+            self.began_at,
+            self.replica,
+            self._outbox,
+            self.time,
+            self._roster,
+            self._role,
+            self._performer,
+            self._lookout,
+            self._name_watch,
+            self.release_alert,
+            self._wake,
+            self._note_leader,
+        )
         self._stops: Stops | None = None
         self._known: tuple[object, ...] = ()
         """Of ledger and leader, when the robot's work was last looked through."""
@@ -259,6 +224,11 @@ class Coordinator:
     @property
     def _leadership(self) -> Leadership | None:
         return self._role.term
+
+    @property
+    def leader_services(self) -> Services:
+        """Those of its term; none unless this robot leads."""
+        return self._leadership.services if self._leadership is not None else NO_SERVICES
 
     @property
     def leader_alerts(self) -> tuple[Warn, ...]:
@@ -300,51 +270,9 @@ class Coordinator:
         return self._performer.state.running is not None
 
     @property
-    def attempt(self) -> tuple[str, int]:
-        """The task that the body is at, with its attempt. An errand is none."""
-        running = self._performer.state.running
-        return (
-            NO_ATTEMPT if running is None or running.errand else (running.task_id, running.attempt)
-        )
-
-    @property
     def is_held_up(self) -> bool:
         """Its work overruns or waits without a bound, so it leaves tasks to others."""
         return self._performer.state.hold_up.is_any
-
-    def awaits_turn(self, task: Task) -> bool:
-        """Whether the traffic controller holds a task back from a dead end; for checkers."""
-        return self._performer.departure.wait_s(task) > 0
-
-    def finds_blocked(self, task: Task) -> bool:
-        """Whether it leaves a task alone because a teammate blocks the way; for checkers."""
-        state = self._performer.state
-        return bool(state.reason_if_blocked(task.id, self.time.now.work))
-
-    @property
-    def can_make_room(self) -> bool:
-        """The body has no work, and would walk away for a teammate."""
-        return self._performer.can_make_room
-
-    @property
-    def urgency(self) -> Urgency:
-        """What the body's work claims in the queues on the floor."""
-        return urgency_of(self._performer.state.running, self.ledger)
-
-    @property
-    def evacuee(self) -> Evacuee | None:
-        """The robot's part in an evacuation, for the traffic controller."""
-        return self._performer.state.evacuation.evacuee
-
-    @property
-    def restarts(self) -> dict[TaskId, int]:
-        """How often a lapsed lease has made this robot's work on a task start over."""
-        return self._performer.state.suspension.restarts
-
-    @property
-    def is_making_room(self) -> bool:
-        running = self._performer.state.running
-        return running is not None and running.errand is Errand.MAKE_ROOM
 
     def overhear(self, request: Request, now: Instant) -> None:
         """A request to evacuate stops leaderless work, even if nobody can record it. One that
@@ -363,27 +291,9 @@ class Coordinator:
             keeper.learn(stops, now)
 
     def heed_traffic(self, grant: FloorGrant) -> None:
-        """Take note of where an idle body is to go, when it may begin its next task, and whether a
-        busy one is held up for good."""
-        room, state, departure = self._performer.room, self._performer.state, self.departure
-        departure.contender = grant.contender
-        if grant.queues is not None:
-            self.config.team_queues.newest = grant.queues
-        if state.evacuation.is_on and grant.refuge != state.evacuation.refuge:
-            state.evacuation.refuge, self._work_due = grant.refuge, -math.inf
-        if departure.intent is not None and grant.turn != departure.turn:
-            departure.turn, self._work_due = grant.turn, -math.inf
-        if self._performer.waiting.heed(grant, self.time.now) or grant.make_room_at != room.spot:
-            room.spot, self._work_due = grant.make_room_at, -math.inf
-
-    def with_progress(self, report: FloorReport, now: float) -> FloorReport:
-        """Add to a report what the monitor of progress is to know at a work time."""
-        stall = self._performer.waiting.stall(report.can_make_room, now)
-        failing = self._performer.waiting.failures.reported(now)
-        if stall is None and failing is None and not self.obstructions.all:
-            return report
-        known = tuple(one.robot for one in self.obstructions.all)
-        return msgspec.structs.replace(report, stall=stall, obstructions=known, failing=failing)
+        """Take what a grant of floor means for the robot's work."""
+        if self.floor.heed(grant, self.time.now):
+            self._wake()
 
     @property
     def own_roadmap(self) -> Roadmap:
@@ -394,31 +304,6 @@ class Coordinator:
     def report(self) -> RobotReport:
         """What the body said last."""
         return self._performer.state.report
-
-    @property
-    def model_orders(self) -> tuple[ModelOrder, ...]:
-        """Which versions of its ladders the robot is to run, as far as its ledger knows."""
-        return self._models.orders(self.ledger.rollouts)
-
-    def learning_status(self) -> Learning | None:
-        """Stated against learned values; None if the robot does not learn."""
-        return self._learning.status if self._learning is not None else None
-
-    def learning_memory(self) -> Memory | None:
-        """The robot's records, for its own disk; None until it has had some."""
-        return self._learning.memory if self._learning is not None else None
-
-    def training_due(self) -> list[Training]:
-        """The work on users' models to do now. A robot trains only while idle or charging."""
-        due = self._leadership.averagings if self._leadership is not None else []
-        running = self._performer.state.running
-        if self._learning is not None and (running is None or running.is_charging):
-            due += filter(None, [self._learning.training.due(self.time.now.node)])
-        return due
-
-    def mean_update(self, now: Instant) -> Update | None:
-        """The average of what the squad's robots have learned; None unless this robot leads."""
-        return self._leadership.mean_update(now) if self._leadership is not None else None
 
     def clock_readings(self) -> tuple[Reading, ...]:
         """The wall clocks of the squad's robots; none unless this robot leads."""
@@ -440,9 +325,8 @@ class Coordinator:
             self._peers_basis = basis
             # Robots that were given up must be answered before they can elect a leader.
             former = self.ledger.roster if self.replica.recovery is not None else ()
-            self._peers = frozenset((*self._roster, *basis[1].everyone, *former)) - {
-                self.config.me
-            }
+            everyone = frozenset((*self._roster, *basis[1].everyone, *former))
+            self._peers = everyone - {self.config.me}
         return self._peers
 
     def start(self) -> tuple[Effect, ...]:
@@ -461,7 +345,7 @@ class Coordinator:
         """
         now = self.time.read(now)
         if isinstance(event, EnvelopeReceived):
-            self._on_envelope(event, now)
+            self._inbox.receive(event, now)
         elif isinstance(event, Persisted):
             self.replica.persisted(event.sequence, now.steady)
         elif isinstance(event, RequestReceived):
@@ -479,24 +363,24 @@ class Coordinator:
 
     def tick(self, now: Instant) -> tuple[Effect, ...]:
         """Let time pass. Early and repeated calls do no harm."""
-        now = self.time.read(now)
+        now, leader = self.time.read(now), self._inbox.leader
         scale = self.config.poll_scale if self._role.term is None else 1.0
         self._tick_due = now.steady + scale * TICK_S
         if self._rerouting.has_rules:
             self._rerouting.follow_rules(self.ledger, self.report, now.node)
         self.replica.tick(now.steady)
-        self._role.forward_due(self._leader, self.replica, now)
+        self._role.forward_due(leader, self.replica, now)
         self._lookout.tick(self.watch, self.slowdown, now.steady)
         self._name_watch.tick(now.steady, self.config.poll_scale)
         self.release_alert.tick(now.steady)
         if self.replica.is_awake:
             self._disk_alert.tick(now.steady)
-        self.leader_alert.tick(self._leader, now.steady, self._performer.is_crossing(now.steady))
-        if self._leader:
+        self.leader_alert.tick(leader, now.steady, self._performer.is_crossing(now.steady))
+        if leader:
             if self.ledger.duty.sites or self.ledger.closed_lanes or self._site_alerts.raised:
                 self._site_alerts.tick(now.steady)
             self.file_check.tick(now.steady)
-            self._clock.tick(self._leader, self.ledger, self._clock.own_reading)
+            self._clock.tick(leader, self.ledger, self._clock.own_reading)
         self._poll_work(now.steady)
         return self._finish()
 
@@ -506,11 +390,12 @@ class Coordinator:
             has_to_clear = self.replica.has_left and self.leader_alert.text
             patience_s = 0.0 if has_to_clear else NO_LEADER_S
             return min(self.time.now.steady + patience_s, self._performer.next_tick())
+        leader = self._inbox.leader
         return min(
             self.replica.next_tick(),
             self._work_due,
             self._tick_due,
-            self._role.next_tick(self._leader) if self._leader else self._lookout.next_tick(),
+            self._role.next_tick(leader) if leader else self._lookout.next_tick(),
             self._outbox.next_due(),
         )
 
@@ -571,28 +456,11 @@ class Coordinator:
     def explain(self, task_id: TaskId) -> Explanation | None:
         """Why a task is with those who have it, or why nobody has it; None when there is no such
         task."""
-        unplaced = self._leadership.unplaced(task_id) if self._leadership is not None else None
-        task, missing = self.ledger.tasks.get(task_id), ''
-        if task is not None:
-            missing = self.file_check.unknown.of(task)
-            missing = missing or missing_capability(task.spec, self.config, self.ledger)
-        now = self.time.now.node
-        barred = barring_areas(task, self.config, now) if task is not None else ''
-        of_route: Iterable[Wait] = (
-            route_waits(task, self.config, self.ledger, self.obstructions) if task else ()
-        )
-        if task is not None and (turn := self.departure.wait_of(task)):
-            of_route = (*of_route, turn)
-        is_awarded = task is not None and task.state is TaskState.AWARDED
-        if task is not None and is_awarded and (errand := self._errand_of(task.robot)):
-            of_route = (*of_route, Wait(WaitKind.QUEUE, task.robot, errand))
-        is_mine = task is not None and is_awarded and task.robot == self.config.me
-        if is_mine and (standby := self._performer.standby(self.time.now)):
-            of_route = (*of_route, standby)
-        found = explain(self.ledger, task_id, now, unplaced, missing, barred, of_route)
-        if found is None or task is None or not self.config.learning:
-            return found
-        return with_learned(found, task.spec, self.config.skills, self.ledger.learned)
+        found = self._explainer.explain(task_id, self._leadership, self.time.now)
+        if found is not None and (task := self.ledger.tasks.get(task_id)) is not None:
+            for service in self.services:
+                found = service.explain(found, task)
+        return found
 
     def is_deferred(self, task_id: TaskId) -> bool:
         """Whether robots bid for a task that this leader's allocator plug-in holds back."""
@@ -601,16 +469,6 @@ class Coordinator:
         account = self._leadership.unplaced(task_id)
         return account is None or bool(account.offers)
 
-    def _errand_of(self, robot: RobotId) -> str:
-        """What a robot is doing that is neither a task nor a charge, if this robot can know."""
-        running = self._performer.state.running
-        if robot == self.config.me and running is not None and running.errand is Errand.MAKE_ROOM:
-            return running.task_id  # Its outlook leaves out a walk that it may cut short.
-        seen = self.watch.sighting(robot) if self.watch is not None else None
-        if seen is None or self.ledger.reservation_of(robot, DOCK) is not None:
-            return ''
-        return '' if seen.outlook.task_id in self.ledger.tasks else seen.outlook.task_id
-
     # Events
 
     def _on_body_sensed(self, event: BodySensed, now: Instant) -> None:
@@ -618,12 +476,8 @@ class Coordinator:
         of_site = self._site_alerts.unfit_reason or self.file_check.unfit_reason
         if trouble := self._name_watch.trouble or of_site:
             report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
-        if (rollouts := self.ledger.rollouts).number:
-            self._models.body_sensed(report.has_fallen, rollouts)
-            report = msgspec.structs.replace(report, models=self._models.reports(rollouts))
-        if self._learning is not None:
-            self._learning.sensed(report, event.cause)
-            report = msgspec.structs.replace(report, pace=self._learning.pace)
+        for service in self.services:
+            report = service.sensed(report, event)
         self._performer.waiting.body, self._performer.state.planner.floor = event, event.floor
         self._performer.state.suspension.follow(self._performer.state.running, event)
         is_news = self._performer.sensed(report, event.whereabouts)
@@ -636,27 +490,13 @@ class Coordinator:
         self._position_alert.sensed(report, now.work, is_member)
 
     def _on_own_event(self, event: Event, now: Instant) -> None:
+        self.services.step(event, now)
+        self.leader_services.step(event, now)
         match event:
-            case ModelsSensed(statuses=statuses):
-                self._models.sensed(statuses)
             case SitePrepared(file=file):
                 self.sites.prepared[file.sha256] = event
                 self._follow_site()
-            case RecordsRead(memory=memory):
-                if self._learning is not None:
-                    self._learning.recall(memory)
-            case ModelTrained(training=training, result=result) if training.fits:
-                if self._leadership is not None:
-                    self._leadership.averaged(training, result)
-            case ModelTrained():
-                if self._learning is not None:
-                    self._learning.training.ended(event, now.node)
             case SkillEnded():
-                has_failed = event.outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
-                if has_failed and not event.is_impossible:
-                    self._models.task_failed(self.ledger.rollouts)
-                if self._learning is not None:
-                    self._learning.ended(event, now)
                 self._performer.ended(event, now.work)
             case SearchEnded():
                 if self._leadership is not None:
@@ -664,191 +504,12 @@ class Coordinator:
             case StorageFailed(reason=reason):
                 self.replica.leave('storage_failed', f'{reason}; mend the disk')
 
-    def _on_envelope(self, event: EnvelopeReceived, now: Instant) -> None:
-        letters = unpack(event.kind, event.payload)
-        messages = list(starmap(decode_message, letters))
-        kinds = set(map(type, messages))
-        if not _ABOUT_NAMES.isdisjoint(kinds):
-            self._hear_namesakes(event.sender, messages, now)
-            if self.replica.is_awake and event.sender != self.config.me:
-                self._hear_stranger(event.sender, event.incarnation, messages, now)
-            if kinds == {Namesake}:
-                self._work_due = -math.inf
-                return
-        if not self.replica.is_awake:
-            return
-        if self.replica.turns_away(event.sender, event.incarnation, messages):
-            return
-        if not self._is_peer(event.sender):
-            self._hear_outsider(event.sender, event.incarnation, messages, now)
-            return
-        if event.incarnation < self._newest_life(event.sender):
-            if self._leadership is not None:
-                self._leadership.asked_who_belongs(event.sender, event.incarnation)
-            return
-        self._lookout.heard(event.sender, event.incarnation, now.steady)
-        if not kinds <= _NOT_ABOUT_WORK:
-            self._work_due = -math.inf
-        self._outbox.talk.heard(letters)
-        for message in messages:
-            self._deliver(event.sender, event.incarnation, message, now)
-        self._lives[event.sender] = event.incarnation
-
-    def _hear_namesakes(
-        self, sender: RobotId, messages: Sequence[PeerMessage], now: Instant
-    ) -> None:
-        for call in messages:
-            if not isinstance(call, Namesake):
-                continue
-            if sender in (self.config.me, self._leader) or self.replica.doubt is not None:
-                self._name_watch.heard(call)
-            elif self._leadership is not None:
-                self._leadership.asked_for_namesake(sender, call, now)
-
-    def _is_peer(self, robot: RobotId) -> bool:
-        """Also those who have the log, before and after the ledger names them."""
-        is_known = robot in self._roster or robot in self.replica.raft.membership.everyone
-        return is_known and robot != self.config.me
-
-    def _hear_stranger(
-        self, robot: RobotId, incarnation: int, messages: Sequence[PeerMessage], now: Instant
-    ) -> None:
-        """What a robot may say that does not belong to the group, or not any more."""
-        for message in messages:
-            if not isinstance(message, (RollCall, JoinAsked)):
-                continue
-            if reason := shortfall(self.ledger.enabled, message.features):
-                self.release_alert.refused(robot, reason, now.steady)
-            match message:
-                case RollCall():
-                    if self._leadership is not None:
-                        self._leadership.asked_who_belongs(robot, incarnation)
-                case JoinAsked(ticket=ticket):
-                    if self._leadership is not None:
-                        self._leadership.asked_to_admit(robot, message, now)
-                    else:
-                        answer = JoinAnswered(ticket=ticket, leader=self._leader)
-                        self._outbox.send(robot, answer)
-
-    def _hear_outsider(
-        self, robot: RobotId, incarnation: int, messages: Sequence[PeerMessage], now: Instant
-    ) -> None:
-        """Follow a newcomer, and raise StrangerError for anything else that only members say."""
-        if robot != self.config.me and (
-            of_raft := self.replica.from_newcomer(robot, incarnation, messages)
-        ):
-            for message in of_raft:
-                self._on_raft(robot, message, now)
-            self._work_due = -math.inf
-            return
-        has_left = robot in self.ledger.roster and robot != self.config.me
-        if not (has_left or all(isinstance(one, JoinAsked | RollCall) for one in messages)):
-            raise StrangerError(f'{robot!r} is no other robot of this team')
-
-    def _newest_life(self, robot: RobotId) -> int:
-        """The newest incarnation that was heard, or that the ledger knows: a robot whose memory
-        was wiped counts from 1 again, and knows nothing of what it has promised."""
-        known = self.ledger.roster.get(robot)
-        heard = self._lives.get(robot, 0)
-        return known.incarnation if known and known.incarnation > heard else heard
-
-    def _deliver(
-        self, sender: RobotId, incarnation: int, message: PeerMessage, now: Instant
-    ) -> None:
-        leadership = self._role.term
-        match message:
-            case Append() | AppendReply():  # most frequent, so tried first
-                self._on_raft(sender, message, now)
-            case Heartbeat():
-                if leadership is not None:
-                    leadership.heard(sender, incarnation, message, now)
-            case Grant():
-                if sender == self._leader:
-                    if self._performer.awaits_grant:
-                        self._work_due = -math.inf
-                    is_mine = self._performer.granted(message, now.steady)
-                    if is_mine and sender != self.config.me:
-                        self.time.told(SQUAD, message.at, message.heard_at)
-                        at = message.leader_in_way_at
-                        self._leader_in_way = {} if at is None else {sender: at}
-            case Ping() | Ask() | Ack() | Nack():
-                self._lookout.deliver(sender, incarnation, message, now.steady)
-            case ClockReport():
-                if leadership is not None:
-                    leadership.timekeeper.heard(sender, message)
-            case TimeTold():
-                if sender == self._leader != self.config.me:
-                    self.time.corrected(SQUAD, message)
-            case Call():
-                if sender == self._leader:
-                    self._performer.bidding.called(message)
-            case Bids():
-                if leadership is not None:
-                    leadership.bids(sender, message)
-            case TradeAsk():
-                if sender == self._leader:
-                    self._performer.bidding.asked(message)
-            case TradeReply():
-                if leadership is not None:
-                    leadership.trade_replied(sender, message, now)
-            case Update():
-                if leadership is not None:
-                    leadership.heard_update(sender, message, now, most_robots=1)
-            case Standings():
-                self._performer.alone.heard(sender, message, now.steady)
-            case ClaimMade(claim=claim):
-                if leadership is not None:
-                    leadership.claimed(sender, claim, now)
-            case RequestForwarded(request=request):
-                self._role.forwarded(request, now)
-            case (
-                UnitReport()
-                | HelpReport()
-                | UnitGrant()
-                | AskThere()
-                | SeatGiven()
-                | HomeAsked()
-                | HomeGiven()
-                | Offer()
-                | Prices()
-            ):
-                raise ProtocolError(f'{type(message).__name__} is not for a squad')
-            case (
-                FloorReport()
-                | FloorGrant()
-                | FloorRedirect()
-                | LinkReport()
-                | SpeakFor()
-                | Stops()
-            ):
-                raise ProtocolError(f'{type(message).__name__} is not for a coordinator')
-            case Farewell():
-                # A member with a wiped or restored log goes on: see `Replica.accepts`.
-                goes_on = message.newest_life and self.replica.may_succeed(message.newest_life)
-                if message.incarnation == self.incarnation and not goes_on:
-                    self.replica.part(message.reason, message.was_member)
-                    self._performer.lease.give_up(now.steady)
-            case JoinAsked() | JoinAnswered() | RollCall():
-                pass  # for robots that do not belong to the group
-            case Namesake():
-                pass  # heard before it was asked who belongs to the group
-            case _:
-                self._on_raft(sender, message, now)
-
-    def _on_raft(self, sender: RobotId, message: RaftMessage, now: Instant) -> None:
-        if self.replica.is_awake and self.replica.accepts(sender, message, now):
-            self.replica.step(sender, message, now.steady)
-        elif self.replica.doubt is not None and isinstance(message, Append):
-            self._outbox.send(sender, Namesake(self.began_at))
-        if self.replica.leader != self._leader:
-            self._note_leader(now)
-
     def _on_applied(self, result: Applied, is_news: bool) -> None:
         self._revision += 1
         self._follow_site()
         self._rerouting.follow(self.ledger)
         self._role.applied(result, is_news)
-        self._part_if_told(result)
+        part_if_told(self.config.me, self.replica, result)
         self.result_copies.applied(result)
         if self.config.archive_s:
             index, is_top = self.replica.applied_index, not self.config.levels
@@ -869,17 +530,6 @@ class Coordinator:
             self._leadership.site_changed()
         self._work_due = -math.inf
 
-    def _part_if_told(self, result: Applied) -> None:
-        """The ledger says that this robot, not an earlier one of its name, has left; or it knows a
-        later one."""
-        me, known = self.config.me, self.ledger.roster.get(self.config.me)
-        if known is not None and known.incarnation > self.incarnation:
-            self.replica.part(later_life(me))
-        for change in result.changes:
-            is_me = change.kind == 'robot_left' and change.robot == me
-            if is_me and change.data['incarnation'] == self.incarnation:
-                self.replica.part(f'{me} has left the team')
-
     # The end of a step
 
     def _finish(self) -> tuple[Effect, ...]:
@@ -891,7 +541,7 @@ class Coordinator:
         replica, state, is_busy = self.replica, self.replica.raft.state, True
         while is_busy:
             now = self.time.now
-            if replica.leader != self._leader:
+            if replica.leader != self._inbox.leader:
                 self._note_leader(now)
             if self._role.term is not None:
                 self._role.term.tick(now)
@@ -908,11 +558,11 @@ class Coordinator:
                 self._work(now)
             if self._outbox.own:
                 is_busy = True
-                for message in self._outbox.take_own():
-                    if type(message) not in _NOT_ABOUT_WORK:
-                        self._work_due = -math.inf
-                    self._deliver(self.config.me, replica.incarnation, message, now)
+                self._inbox.deliver_own(now)
         return self._outbox.drain(now.steady)
+
+    def _wake(self) -> None:
+        self._work_due = -math.inf
 
     def _poll_work(self, now: float) -> None:
         if self._worked_at + WORK_S * self.config.poll_scale <= now < self._work_due:
@@ -920,10 +570,11 @@ class Coordinator:
 
     def _work(self, now: Instant) -> None:
         self._performer.tick(now, has_news=self._work_due == -math.inf)
-        if self._learning is not None:
-            state = self._performer.state
-            self._learning.tick(state.running, state.report, self._leader, now)
-        self._forecast.tick(now, self._learning.margin if self._learning is not None else 1.0)
+        margin = 1.0
+        for service in self.services:
+            service.tick(self._inbox.leader, now)
+            margin *= service.walk_margin
+        self._forecast.tick(now, margin)
         self._worked_at = now.steady
         self._work_due = self._performer.next_tick()
 
@@ -936,7 +587,7 @@ class Coordinator:
             self.time,
             self.has_authority,
             self._accord,
-            self._leader_in_way,
+            self._inbox.leader_in_way,
             self.sites,
         )
 
@@ -944,6 +595,6 @@ class Coordinator:
         """Another robot leads, or nobody."""
         replica = self.replica
         self._role.follow(replica, now)
-        self.leader_alert.changed(self._leader, replica.leader)
-        self._leader = replica.leader
+        self.leader_alert.changed(self._inbox.leader, replica.leader)
+        self._inbox.leader = replica.leader
         self._revision += 1

@@ -8,5 +8,5 @@ that list until the squad has committed it, and the squad repeats the results of
 parent has them. A new leader on either side starts from the two ledgers, so a lost message or
 leader loses no task.
 
-May import the rest of the core. Inside: host > parent | child > base.
+May import the rest of the core. Inside: host > upper_groups > parent | child > base.
 """

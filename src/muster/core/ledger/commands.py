@@ -11,10 +11,11 @@ from typing import Any, TypeAlias
 import msgspec
 
 from muster.core.alerts import OpenAlert
-from muster.core.demand.history import Minute
 from muster.core.floor.messages import Hold
-from muster.core.learning.model import TeamModel
 from muster.core.model_versions import ModelFile, RolloutAction, RolloutPlan, Rollouts, Stage
+from muster.core.services.demand.types.history import Minute
+from muster.core.services.learning.types.model import TeamModel
+from muster.core.services.vehicles.types.records import VehicleRecord
 from muster.core.stations import StationConfig
 from muster.core.stops.table import Stops
 from muster.core.time_steps import TimeStep
@@ -47,9 +48,11 @@ from muster.core.types import (
     TaskResult,
     TaskSpec,
 )
-from muster.core.vehicles.records import VehicleRecord
 
 # Requests of operators
+
+MAX_DETAIL_LENGTH = 500
+"""Of what a skill says about an attempt: the ledger keeps it."""
 
 
 class SubmitTask(msgspec.Struct, frozen=True, tag='submit', omit_defaults=True):

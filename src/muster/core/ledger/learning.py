@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import SetModel, SteerLearning
 from muster.core.ledger.requests import accept
 from muster.core.ledger.section import KEPT, Backup, Correction, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.services.learning.types.model import TeamModel
 
 
 def set_model(state: LedgerState, command: SetModel) -> Applied:

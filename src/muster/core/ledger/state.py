@@ -19,10 +19,8 @@ from typing import Any, ClassVar
 import msgspec
 
 from muster.core.alerts import OpenAlert
-from muster.core.demand.history import History
 from muster.core.floor.messages import Hold
 from muster.core.formats import SNAPSHOT
-from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import Command, RecoverTeam
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.table import JobRecord as JobRecord
@@ -37,6 +35,9 @@ from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
 from muster.core.queues import MOST_OVERTAKEN as MOST_OVERTAKEN  # released under this name
 from muster.core.queues import Rank, Urgency, rank
+from muster.core.services.demand.types.history import History
+from muster.core.services.learning.types.model import TeamModel
+from muster.core.services.vehicles.types.records import VehicleRecord
 from muster.core.stations import Station, StationConfig
 from muster.core.time_steps import Stated, TimeStep
 from muster.core.types import (
@@ -56,7 +57,6 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
-from muster.core.vehicles.records import VehicleRecord
 from muster.core.waits import Wait
 
 AFTERLIFE = 2

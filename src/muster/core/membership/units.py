@@ -16,9 +16,9 @@ from collections.abc import Collection, Mapping
 
 import msgspec
 
-from muster.core.learning.model import TeamModel, Update
 from muster.core.membership.admission import Admission
 from muster.core.model_versions import ModelReport, Rollouts
+from muster.core.services.learning.types.model import TeamModel, Update
 from muster.core.types import (
     Blocker,
     Cargo,

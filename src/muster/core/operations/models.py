@@ -9,7 +9,7 @@ from muster.core import types
 from muster.core.ledger.features import Feature
 from muster.core.model_versions import RolloutAction
 from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
-from muster.core.rollout.plans import plan_flaws
+from muster.core.services.rollout.types.plans import plan_flaws
 from muster.core.text import no_such_robot
 
 

@@ -51,8 +51,8 @@ from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, Expected
 from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
-from muster.core.rollout.agent import LadderStatus
-from muster.core.rollout.status import Models
+from muster.core.services.rollout.status import Models
+from muster.core.services.rollout.types.orders import LadderStatus
 from muster.core.site.roadmap import lane
 from muster.core.types import (
     Blocker,

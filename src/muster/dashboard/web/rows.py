@@ -26,6 +26,7 @@ from muster.core.coordinator.base.views import (
 from muster.core.ledger.missions import awaits_confirmation, steps_done
 from muster.core.ledger.task import Task
 from muster.core.loads import DROP, HANDLING, PICK, named_load
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import steps_of
 from muster.core.types import (
     Pose2D,
@@ -38,7 +39,6 @@ from muster.core.types import (
     asked_by,
     person_of,
 )
-from muster.core.vehicles.messages import VehicleView
 from muster.core.waits import Wait
 from muster.dashboard.banners import Banner
 from muster.dashboard.condition import condition

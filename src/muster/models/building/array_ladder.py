@@ -13,7 +13,7 @@ from pathlib import Path
 
 import numpy as np
 
-from muster.core.rollout.comparison import Comparison
+from muster.core.services.rollout.comparison import Comparison
 from muster.core.types import ConfigurationError
 from muster.models.building.closed_loop import judge_walking
 from muster.models.building.measuring import Outputs, measure

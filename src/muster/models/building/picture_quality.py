@@ -15,7 +15,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from muster.core.rollout.comparison import Comparison
+from muster.core.services.rollout.comparison import Comparison
 from muster.core.types import ConfigurationError
 from muster.models.building.measuring import Measurement, Outputs
 from muster.models.building.metrics import compared, find_metric

@@ -20,7 +20,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from muster.core.learning.own_models import Arrays
+from muster.core.services.learning.types.own_models import Arrays
 from muster.core.types import ConfigurationError
 
 EXAMPLES = 'num-examples'

@@ -40,9 +40,9 @@ from muster.core.formats import (
     Format,
     version_of,
 )
-from muster.core.learning.learner import Memory
 from muster.core.model_versions import LADDER_FILE
-from muster.core.rollout.agent import LadderStatus, ModelOrder
+from muster.core.services.learning.types.records import Memory
+from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder
 from muster.core.types import UNREADABLE, ConfigurationError, StorageError
 from muster.runtime.storage import reserve
 from muster.runtime.storage.system_calls import SystemCalls

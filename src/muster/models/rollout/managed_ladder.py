@@ -13,7 +13,7 @@ from typing import Any
 
 from numpy.typing import ArrayLike
 
-from muster.core.rollout.agent import LadderStatus
+from muster.core.services.rollout.types.orders import LadderStatus
 from muster.models.rollout.folder import ModelFolder
 from muster.models.rollout.versions import VersionManager
 from muster.models.selection.governor import Change

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 import msgspec
 
 from muster.core.model_versions import Phase, Version
-from muster.core.rollout.agent import LadderStatus, ModelOrder
+from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder
 from muster.core.transfer.downloader import Downloader
 from muster.core.transfer.messages import Fetch, Message, Outgoing, Query
 from muster.core.transfer.uploader import Uploader

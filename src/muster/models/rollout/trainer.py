@@ -25,8 +25,8 @@ from pathlib import Path
 
 import msgspec
 
-from muster.core.learning.own_models import OwnModel, StepResult, Training
 from muster.core.model_versions import ModelFile
+from muster.core.services.learning.types.own_models import OwnModel, StepResult, Training
 from muster.core.types import UNREADABLE, ConfigurationError
 from muster.models.rollout.weight_exchange import WeightExchange
 

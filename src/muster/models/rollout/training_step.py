@@ -18,7 +18,8 @@ from typing import Any
 import msgspec
 import numpy as np
 
-from muster.core.learning.own_models import (
+from muster.core.model_versions import ModelFile
+from muster.core.services.learning.types.own_models import (
     MAX_BYTES,
     Arrays,
     StepResult,
@@ -27,7 +28,6 @@ from muster.core.learning.own_models import (
     flaw_of_arrays,
     too_large,
 )
-from muster.core.model_versions import ModelFile
 from muster.core.types import ConfigurationError, StorageError
 from muster.models.rollout.flower_app import FlowerLearner
 from muster.models.rollout.store import describe

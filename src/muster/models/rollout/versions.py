@@ -26,10 +26,10 @@ import msgspec
 import psutil
 
 from muster.core.model_versions import Phase, Version
-from muster.core.rollout.agent import LadderStatus, ModelOrder
-from muster.core.rollout.comparison import Comparison
-from muster.core.rollout.gates import Trial
-from muster.core.rollout.stages import SILENCE_S
+from muster.core.services.rollout.comparison import Comparison
+from muster.core.services.rollout.gates import Trial
+from muster.core.services.rollout.stages import SILENCE_S
+from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder
 from muster.core.types import ConfigurationError
 from muster.models.measures import ladder_measures
 from muster.models.rollout.folder import ModelFolder, StoredStatus

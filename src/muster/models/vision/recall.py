@@ -11,9 +11,9 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from muster.core.rollout.decoded import clear_score
-from muster.core.rollout.detections import OVERLAP, pair, shared_areas
-from muster.core.rollout.measures import Array
+from muster.core.services.rollout.decoded import clear_score
+from muster.core.services.rollout.detections import OVERLAP, pair, shared_areas
+from muster.core.services.rollout.measures import Array
 from muster.core.types import ConfigurationError
 from muster.models.vision.photographs import Samples
 from muster.models.vision.settings import DecoderEntry

@@ -16,9 +16,9 @@ from muster_msgs import msg as ros
 from muster.core.coordinator.base.views import Controls
 from muster.core.coordinator.status.loads import MOST_LOADS, MOST_STORED, LoadRecord
 from muster.core.refusals import code_of
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import StationStatus
 from muster.core.types import HelpRequest, Pose2D, Response, RobotId, SavedJob, ScheduleStatus
-from muster.core.vehicles.messages import VehicleView
 from muster.core.waits import Wait
 from muster.ros.base.conversions import spec_to_msg, text_to_msg
 

@@ -10,25 +10,32 @@ from __future__ import annotations
 
 import math
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.events import BodySensed, ModelsSensed, ModelTrained, RecordsRead
+from muster.core.coordinator.base.events import BodySensed
 from muster.core.coordinator.base.roster import Roster
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
-from muster.core.learning.learner import Memory
-from muster.core.learning.own_models import OwnModel, Training
-from muster.core.learning.status import Learning
 from muster.core.ledger.history import Archive
 from muster.core.model_versions import Rollouts
-from muster.core.rollout.agent import LadderStatus, ModelOrder
+from muster.core.services.interface import find
+from muster.core.services.learning.hooks import LearningMember
+from muster.core.services.learning.status import Learning
+from muster.core.services.learning.types.events import ModelTrained, RecordsRead
+from muster.core.services.learning.types.own_models import OwnModel, Training
+from muster.core.services.learning.types.records import Memory
+from muster.core.services.rollout.hooks import RolloutMember
+from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder, ModelsSensed
+from muster.core.services.vehicles.types.messages import VehicleState
 from muster.core.types import Instant, RobotId, StorageError
 from muster.execution.authority import Authority
 from muster.ros.base import names
+from muster.ros.base.estops import record_estop
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.file_needs import FileNeeds
 from muster.ros.base.fuse import Fuse
@@ -39,7 +46,8 @@ from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.coordinator.driver import Driver
-from muster.ros.coordinator.vehicle_link import VehicleFiles
+from muster.ros.coordinator.vehicle_estop import VehicleEstop
+from muster.ros.coordinator.vehicle_link import VehicleFiles, VehicleLink
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 from muster.runtime.backup.generation import read_generation
@@ -178,11 +186,34 @@ class CoordinatorNode(PollingNode):
             self._contacts,
             self._key_file,
             verifier=self._verifier,
-            vehicles=self._vehicles,
-            roster=lambda: self.roster,
             addresses=self._addresses,
         )
         self.archive = self._driver.archive
+        if self._vehicles is not None:
+            self._driver.attach(self._link_vehicles(self._vehicles, self._driver))
+
+    def _link_vehicles(self, files: VehicleFiles, driver: Driver) -> VehicleLink:
+        def is_recorded(vehicle: RobotId) -> bool:
+            top = driver.machine.top_replica() if driver.machine else None
+            record = top.ledger.vehicles.get(vehicle) if top is not None else None
+            return record is not None and record.is_stopped
+
+        def make_estop(states: Mapping[RobotId, VehicleState]) -> VehicleEstop:
+            return VehicleEstop(
+                self,
+                self.fuse,
+                self._config.vehicles,
+                states,
+                driver.step,
+                driver.is_leader,
+                is_recorded,
+                lambda: self.roster,
+                self._verifier,
+                partial(record_estop, self.event_log, driver.archive),
+                self._config.stops,
+            )
+
+        return VehicleLink(files, self._config.me, driver.step, self.event_log.warn, make_estop)
 
     def models_sensed(self, statuses: tuple[LadderStatus, ...]) -> None:
         """How the robot's ladders fare. Any thread."""
@@ -245,12 +276,16 @@ class CoordinatorNode(PollingNode):
         if is_sensing:
             self.on_sensed()
             own = machine.coordinator
-            self.model_state = own.ledger.rollouts, own.model_orders, now.steady + lease_s
-            self.learning = own.learning_status()
-            self.memory = own.learning_memory() or self.memory
+            if (rollout := find(own.services, RolloutMember)) is not None:
+                self.model_state = own.ledger.rollouts, rollout.orders, now.steady + lease_s
+            if (learning := find(own.services, LearningMember)) is not None:
+                self.learning, self.memory = (
+                    learning.own.status,
+                    learning.own.memory or self.memory,
+                )
             if trains := self._config.trains:
                 models = {k: one for k, one in own.ledger.learned.own.items() if k in trains}
-                self.training = machine.training_due(), models
+                self.training = machine.work_due(), models
         is_idle = not (self.has_lease or machine.coordinator.is_at_work)
         may_return = is_idle and self._driver.has_room_again(now.steady)
         if may_return or (self._contacts and machine.coordinator.is_outdated):

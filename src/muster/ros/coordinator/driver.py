@@ -17,10 +17,10 @@ from __future__ import annotations
 
 import math
 import random
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, Protocol
 
 import msgspec
 from rclpy.lifecycle import LifecycleNode
@@ -47,7 +47,6 @@ from muster.core.remedies import Remedy
 from muster.core.types import GroupId, Instant, RobotId, Severity
 from muster.execution.authority import Authority
 from muster.ros.base.diagnostics import disk_view
-from muster.ros.base.estops import record_estop
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
@@ -62,8 +61,6 @@ from muster.ros.coordinator.mail import Mail
 from muster.ros.coordinator.request_desk import RequestDesk
 from muster.ros.coordinator.skill_client import SkillClient
 from muster.ros.coordinator.surveyor import Surveyor
-from muster.ros.coordinator.vehicle_estop import VehicleEstop
-from muster.ros.coordinator.vehicle_link import ALERTS, VehicleFiles, VehicleLink
 from muster.ros.faults.simulated_computer import SimulatedComputer
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
@@ -89,8 +86,24 @@ ROOM_PERIOD_S = 2.0
 WARM_AFTER_S = (5.0, 12.0)
 """[s] range of the delay before a follower loads the search: robots on one computer take turns.
 A leader needs it for its auctions, and loads it as soon as its team has gathered."""
-OF_THE_DRIVER = frozenset({'archive_failed', 'keys_unreadable', 'too_many_requests'}) | ALERTS
+OF_THE_DRIVER = frozenset({'archive_failed', 'keys_unreadable', 'too_many_requests'})
 """Alerts that the driver's own parts raise."""
+
+
+class ServiceLink(Protocol):
+    """A connection to the outside that an optional service needs."""
+
+    hands: Mapping[type[effects.Effect], Callable[[Any], object]]
+    """What performs the service's effects."""
+    alerts: frozenset[str]
+    """The codes that the connection raises itself."""
+
+    def tick(self, now: float) -> None:
+        """Hand over what has arrived, at a steady time."""
+
+    def switch_site(self, effect: effects.SwitchSite) -> None: ...
+
+    def destroy(self) -> None: ...
 
 
 class Driver:
@@ -107,8 +120,6 @@ class Driver:
     contacts : robots of a team that this one is to join, if it belongs to none.
     key_file : of the team, if it has keys.
     verifier : of operators' signatures, if the team requires them.
-    vehicles : what the files say about vehicles, if the team has any.
-    roster : those that answer an emergency stop.
     addresses : of this computer, at which teammates reach it.
 
     Raises
@@ -130,8 +141,6 @@ class Driver:
         contacts: Sequence[RobotId] = (),
         key_file: KeyFile | None = None,
         verifier: Verifier | None = None,
-        vehicles: VehicleFiles | None = None,
-        roster: Callable[[], Collection[RobotId]] = frozenset,
         addresses: tuple[str, ...] = (LOOPBACK,),
     ) -> None:
         self.machine: Host | None = None
@@ -192,7 +201,7 @@ class Driver:
             config.me,
             fuse,
             on_request=lambda request: self._hear(RequestReceived(request)),
-            is_leader=self._is_leader,
+            is_leader=self.is_leader,
             verifier=verifier,
             team_now=self._team_now,
             warn=event_log.warn,
@@ -228,23 +237,12 @@ class Driver:
             effects.Warn: self._warn,
             effects.Note: lambda note: node.get_logger().info(note.text),
         }
-        self._vehicles: VehicleLink | None = None
-        if vehicles is not None:
-            link = self._vehicles = VehicleLink(vehicles, config.me, self.step, event_log.warn)
-            self._hands[effects.TellVehicle] = link.tell
-            self._vehicle_estop = VehicleEstop(
-                node,
-                fuse,
-                config.vehicles,
-                link.states,
-                self.step,
-                self._is_leader,
-                self._is_stopped,
-                roster,
-                verifier,
-                partial(record_estop, event_log, self.archive),
-                config.stops,
-            )
+        self._links: list[ServiceLink] = []
+
+    def attach(self, link: ServiceLink) -> None:
+        """Serve a connection from now on, and close it with the driver."""
+        self._links.append(link)
+        self._hands.update(link.hands)
 
     def destroy(self) -> None:
         """Write what is queued and close everything."""
@@ -263,9 +261,8 @@ class Driver:
             part.destroy()
         if self._keys is not None:
             self._keys.destroy()
-        if self._vehicles is not None:
-            self._vehicles.destroy()
-            self._vehicle_estop.destroy()
+        for link in self._links:
+            link.destroy()
 
     def _persist(self, effect: effects.Persist) -> None:
         self._writers[effect.group].submit(effect)
@@ -353,7 +350,8 @@ class Driver:
 
     def end_alerts(self) -> None:
         """Clear the alerts of this driver's parts, which its successor would not know of."""
-        self._event_log.end(self._raised | OF_THE_DRIVER, 'the robot begins anew')
+        codes = OF_THE_DRIVER.union(self._raised, *(link.alerts for link in self._links))
+        self._event_log.end(codes, 'the robot begins anew')
 
     def _end_alerts_of_former_roles(self, machine: Host, now: Instant) -> None:
         """A leader and an applicant are dropped without notice, and cannot clear their alerts."""
@@ -389,8 +387,8 @@ class Driver:
         self._computer.tick()
         self._surveyor.tick(machine.coordinator, now.steady)
         self._bulletin.publish(machine, self._mail, now)
-        if self._vehicles is not None:  # last, since its steps see a later time than `now`
-            self._vehicles.tick(now.steady)
+        for link in self._links:  # last, since its steps see a later time than `now`
+            link.tick(now.steady)
 
     def has_room_again(self, now: float) -> bool:
         """Whether a log has failed on a full disk, and a new driver could now write it."""
@@ -402,7 +400,7 @@ class Driver:
     def needed_at(self) -> float:
         """The steady time up to which an idle robot needs no tick; -inf for any other."""
         machine = self.machine
-        if machine is None or self._vehicles is not None or self._surveyor.is_active:
+        if machine is None or self._links or self._surveyor.is_active:
             return -math.inf
         return -math.inf if self._bulletin.is_behind(machine) else machine.rests_until()
 
@@ -425,8 +423,9 @@ class Driver:
     def _perform(self, wanted: Iterable[effects.Effect]) -> None:
         for effect in wanted:
             self._hands[type(effect)](effect)
-            if self._vehicles is not None and isinstance(effect, effects.SwitchSite):
-                self._vehicles.switch_site(effect)
+            if isinstance(effect, effects.SwitchSite):
+                for link in self._links:
+                    link.switch_site(effect)
 
     def _on_other_release(self, robot: RobotId, reason: str) -> None:
         if self.machine is not None:
@@ -462,13 +461,9 @@ class Driver:
             machine.alerts.hear([warning])
             self._warn(warning)
 
-    def _is_leader(self) -> bool:
+    def is_leader(self) -> bool:
+        """Return whether this robot answers operators for the team."""
         return self.is_listening and self.machine is not None and self.machine.leads_team
-
-    def _is_stopped(self, vehicle: RobotId) -> bool:
-        top = self.machine.top_replica() if self.machine else None
-        record = top.ledger.vehicles.get(vehicle) if top is not None else None
-        return record is not None and record.is_stopped
 
     def _disk_views(self) -> dict[GroupId, DiskView]:
         return {group: disk_view(writer) for group, writer in self._writers.items()}

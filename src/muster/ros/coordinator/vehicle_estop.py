@@ -19,13 +19,14 @@ from muster_msgs.msg import EstopRequest, EstopResponse
 from rclpy.node import Node
 from rclpy.serialization import deserialize_message
 
-from muster.core.coordinator.base.events import Event, VehicleStopAsked
-from muster.core.coordinator.vehicles.link import REPORT_S
+from muster.core.coordinator.base.events import Event
+from muster.core.services.vehicles.link import REPORT_S
+from muster.core.services.vehicles.types.config import VehicleConfig
+from muster.core.services.vehicles.types.events import VehicleStopAsked
+from muster.core.services.vehicles.types.messages import VehicleState
 from muster.core.stops.keeper import StopKeeper
 from muster.core.stops.requests import age_in
 from muster.core.types import RequestId, RobotId
-from muster.core.vehicles.config import VehicleConfig
-from muster.core.vehicles.messages import VehicleState
 from muster.ros.base import names, qos
 from muster.ros.base.estop_topic import asks_for_time
 from muster.ros.base.estops import BRAKING_S, ID_LENGTH, REMEMBERED, release_refusal

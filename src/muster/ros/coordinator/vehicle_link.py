@@ -6,20 +6,22 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
-from muster.core.coordinator.base.effects import SwitchSite, TellVehicle, Warn
-from muster.core.coordinator.base.events import BrokerLinked, Event, VehicleHeard
+from muster.core.coordinator.base.effects import Effect, SwitchSite, TellVehicle, Warn
+from muster.core.coordinator.base.events import Event
+from muster.core.services.vehicles.types.events import BrokerLinked, VehicleHeard
+from muster.core.services.vehicles.types.messages import Connection, VehicleState
 from muster.core.types import RobotId
-from muster.core.vehicles.messages import Connection, VehicleState
+from muster.ros.coordinator.vehicle_estop import VehicleEstop
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
 from muster.vda5050.codec import Codec
 from muster.vda5050.link import BrokerLink, require_paho
 
-ALERTS = frozenset({'broker_disconnected', 'vehicle_message_dropped'})
 ALERT_AFTER_S = 3.0
 """[s] without the broker before an alert is raised."""
 
@@ -40,13 +42,17 @@ class VehicleFiles:
 class VehicleLink:
     """Gives `step` what the broker sends, and publishes what the machines tell vehicles."""
 
+    alerts = frozenset({'broker_disconnected', 'vehicle_message_dropped'})
+
     def __init__(
         self,
         files: VehicleFiles,
         me: RobotId,
         step: Callable[[Event], None],
         warn: Callable[[Warn], None],
+        make_estop: Callable[[Mapping[RobotId, VehicleState]], VehicleEstop],
     ) -> None:
+        self.hands: Mapping[type[Effect], Callable[[Any], object]] = {TellVehicle: self.tell}
         self.states: dict[RobotId, VehicleState] = {}
         """The last state of each vehicle, while both it and this member are connected."""
         self._step, self._warn = step, warn
@@ -55,10 +61,12 @@ class VehicleLink:
         self._connection = 0
         self._lost_at: float | None = None
         self._is_alerted = False
+        self._estop = make_estop(self.states)
 
     def destroy(self) -> None:
         """Close the connection."""
         self._link.close()
+        self._estop.destroy()
 
     def tell(self, effect: TellVehicle) -> None:
         """Publish a command, or drop it if there is no connection. The leader repeats it."""

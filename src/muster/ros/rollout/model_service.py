@@ -22,13 +22,13 @@ from rclpy.node import Node
 from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Warn
-from muster.core.coordinator.base.events import ModelTrained
-from muster.core.learning.learner import Memory
-from muster.core.learning.own_models import OwnModel, Training
-from muster.core.learning.status import Learning
 from muster.core.model_versions import Phase, Rollouts
-from muster.core.rollout.agent import LadderStatus, ModelOrder
-from muster.core.rollout.status import RobotModels, summaries_of
+from muster.core.services.learning.status import Learning
+from muster.core.services.learning.types.events import ModelTrained
+from muster.core.services.learning.types.own_models import OwnModel, Training
+from muster.core.services.learning.types.records import Memory
+from muster.core.services.rollout.status import RobotModels, summaries_of
+from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder
 from muster.core.transfer.messages import Message, Outgoing, Query
 from muster.core.types import StorageError
 from muster.models.rollout.folder import ModelFolder

@@ -24,18 +24,18 @@ from muster.core.editions import FIRST, FileEdition
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PeopleConfig
 from muster.core.hierarchy.base.plan import MOST_UNITS, voters_above
-from muster.core.learning.own_models import MAX_MODELS
 from muster.core.membership.config import Voters
 from muster.core.progress.recovery import (
     DEFAULT_TABLE,
 )
 from muster.core.radio import RadioConfig
 from muster.core.raft.timing import LAN, TIMINGS
+from muster.core.services.learning.types.own_models import MAX_MODELS
+from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.site.sizes import RADIUS, radius_of
 from muster.core.squads.forming import form_squads
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
-from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.edition import Edition, take_defaults, unstated_settings
 from muster.runtime.files.jobs.station_entry import StationEntry, station_mistakes

@@ -12,7 +12,12 @@ from tokenize import TokenError
 
 import numpy as np
 
-from muster.core.learning.own_models import MAX_BYTES, Arrays, flaw_of_arrays, too_large
+from muster.core.services.learning.types.own_models import (
+    MAX_BYTES,
+    Arrays,
+    flaw_of_arrays,
+    too_large,
+)
 from muster.core.types import ConfigurationError
 
 _DAMAGED = (OSError, ValueError, EOFError, MemoryError, RuntimeError, TokenError, zlib.error)

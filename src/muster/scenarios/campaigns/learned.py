@@ -31,10 +31,16 @@ from typing import Any
 
 from pydantic import BaseModel, ConfigDict
 
-from muster.core.learning import model
-from muster.core.learning.corrections import Corrections
-from muster.core.learning.model import MAX_KEYS, MAX_VALUE, Parameter, TeamModel, key
 from muster.core.ledger.commands import SetModel
+from muster.core.services.learning.types import model
+from muster.core.services.learning.types.corrections import Corrections
+from muster.core.services.learning.types.model import (
+    MAX_KEYS,
+    MAX_VALUE,
+    Parameter,
+    TeamModel,
+    key,
+)
 from muster.core.types import ConfigurationError
 from muster.runtime.files.team_file import Motion, Team
 from muster.runtime.files.yaml_file import file_error, read_yaml

@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from muster.core.ledger.task import Task
+from muster.core.services.interface import find
+from muster.core.services.vehicles.hooks import VehicleGuests
 from muster.core.types import RobotId, TaskState, separation
 from muster.core.waits import Wait
 from muster.scenarios.checks.causes import (
@@ -105,8 +107,9 @@ class StatedWaits:
         """A true answer replaces the list of all that may be holding a vehicle up."""
         truth = self._truth
         leader = truth.run.robots.get(truth.run.leader)
-        service = leader.host.traffic if leader and leader.host and not leader.is_stalled else None
-        for name, wait in service.vehicles.waits() if service and service.vehicles else ():
+        services = leader.host.services if leader and leader.host and not leader.is_stalled else ()
+        guests = find(services, VehicleGuests)
+        for name, wait in guests.vehicles.waits() if guests is not None else ():
             if blockers := self._causes.of_vehicle(name, wait):
                 self.blockers[name] = blockers
             else:

@@ -17,7 +17,7 @@ from functools import partial
 
 import msgspec
 
-from muster.core.learning.rounds import ROUND_S
+from muster.core.services.learning.rounds import ROUND_S
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import HAND_OVER, TEAM, Pose2D, RobotId, Stop, TaskState
 from muster.dashboard.fallbacks import Fallback, defects

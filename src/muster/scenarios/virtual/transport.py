@@ -24,7 +24,9 @@ from muster.client.transport import (
 )
 from muster.core.coordinator.status.explanation import Explanation, explain_ended
 from muster.core.coordinator.status.loads import LoadRecord
-from muster.core.rollout.status import Models, RobotModels, merged, summaries_of
+from muster.core.services.interface import find
+from muster.core.services.learning.hooks import LearningMember
+from muster.core.services.rollout.status import Models, RobotModels, merged, summaries_of
 from muster.core.types import Request, Response, RobotId, SavedJob, ScheduleStatus, Stop, TaskId
 from muster.runtime.storage.archive import Query
 from muster.scenarios.virtual import bodies
@@ -128,7 +130,8 @@ def _models(link: VirtualLink) -> Job[Models]:
     yield from link.found()
     told = []
     for name, host in link.observer.hosts.items():
-        rollouts, learning = host.coordinator.ledger.rollouts, host.coordinator.learning_status()
+        rollouts, member = host.coordinator.ledger.rollouts, find(host.services, LearningMember)
+        learning = member.own.status if member is not None else None
         told.append(RobotModels(name, (), rollouts.number, summaries_of(rollouts), learning))
     return merged(told)
 

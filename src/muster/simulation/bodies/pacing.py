@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.learning.corrections import Corrections
+from muster.core.services.learning.types.corrections import Corrections
 from muster.core.types import Outcome, Pose2D, TaskSpec
 from muster.execution.pilot import STANDING
 from muster.execution.skills import BackgroundSkill, BodyView, Skill, SkillFactory, SkillStep

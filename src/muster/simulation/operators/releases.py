@@ -21,9 +21,11 @@ from muster.core.model_versions import (
     RolloutPlan,
     Stage,
 )
-from muster.core.rollout.agent import LadderStatus, ModelOrder
-from muster.core.rollout.plans import version_of
-from muster.core.rollout.stages import SILENCE_S
+from muster.core.services.interface import find
+from muster.core.services.rollout.hooks import RolloutMember
+from muster.core.services.rollout.stages import SILENCE_S
+from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder
+from muster.core.services.rollout.types.plans import version_of
 from muster.core.types import Request, RobotId, StartRollout, SteerRollout
 from muster.simulation.operators.workload import Operators
 from muster.simulation.referees.judge import Judge
@@ -118,7 +120,8 @@ class _Model:
         if coordinator is not None and not self.robot.is_stalled:
             is_current = coordinator.has_lease(self.robot.now().steady)
             self._confirmed_at = now if is_current else self._confirmed_at
-            for order in coordinator.model_orders:
+            rollout = find(coordinator.services, RolloutMember)
+            for order in rollout.orders if rollout is not None else ():
                 if order != self._order and order.replaces(self._order, is_current):
                     self._order, self._since = order, now
         order, phase = self._order, None

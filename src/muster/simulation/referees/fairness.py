@@ -108,6 +108,11 @@ def _could_begin(robot: SimulatedRobot, task: Task) -> bool:
     """Whether it needs no tool or turn, has a route, and its true charge is ample."""
     machine, config, spec = robot.coordinator, robot.config, task.spec
     skill = skill_of(spec, config.skills) or UNKNOWN_SKILL
-    if machine is None or skill.tools or robot.name in task.avoid or machine.awaits_turn(task):
+    if (
+        machine is None
+        or skill.tools
+        or robot.name in task.avoid
+        or machine.floor.awaits_turn(task)
+    ):
         return False
     return has_route(robot, task) and has_ample_charge(robot, [task])

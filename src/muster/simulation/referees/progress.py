@@ -271,7 +271,10 @@ def has_route(robot: SimulatedRobot, task: Task) -> bool:
     """Whether neither a rule nor a teammate that cannot move keeps it from a task. The check of
     I15 tests that such a teammate is truly there."""
     machine = robot.coordinator
-    return machine is None or not (_is_barred(robot, machine, task) or machine.finds_blocked(task))
+    return machine is None or not (
+        _is_barred(robot, machine, task)
+        or machine.floor.finds_blocked(task, machine.time.now.work)
+    )
 
 
 def _is_barred(robot: SimulatedRobot, machine: Coordinator, task: Task) -> bool:

@@ -13,9 +13,8 @@ from functools import partial
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.geometry import between, segments, to_line
 from muster.core.missions import DROP, PICK
-from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
-from muster.core.vehicles.config import VehicleConfig
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles.types.config import VehicleConfig
+from muster.core.services.vehicles.types.messages import (
     START_PAUSE,
     STOP_PAUSE,
     Action,
@@ -24,6 +23,7 @@ from muster.core.vehicles.messages import (
     VehicleOrder,
     VehicleState,
 )
+from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
 from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
 from muster.simulation.bodies.terrain import Terrain

@@ -10,8 +10,8 @@ import random
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.types import MISSION, Pose2D, RobotId, Step, Stop, TaskSpec, separation
-from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.world_file import DOCK, World
 from muster.simulation.floors.generator import CELL_M, HALL, Site, draw_site
 from muster.simulation.vehicles import faults

@@ -8,9 +8,10 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from muster.core.coordinator.base.effects import Warn
-from muster.core.coordinator.base.events import BrokerLinked, Event, VehicleHeard
+from muster.core.coordinator.base.events import Event
+from muster.core.services.vehicles.types.events import BrokerLinked, VehicleHeard
+from muster.core.services.vehicles.types.messages import VehicleCommand
 from muster.core.types import RobotId
-from muster.core.vehicles.messages import VehicleCommand
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda

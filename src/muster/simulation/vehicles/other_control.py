@@ -8,9 +8,9 @@ from __future__ import annotations
 import random
 from collections.abc import Callable, Sequence
 
+from muster.core.services.vehicles.types.messages import AT_NODE_M, OrderNode, VehicleOrder
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, separation
-from muster.core.vehicles.messages import AT_NODE_M, OrderNode, VehicleOrder
 from muster.simulation.vehicles.vehicle import ModelledVehicle
 
 REST_S = (5.0, 30.0)

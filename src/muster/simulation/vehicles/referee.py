@@ -27,8 +27,7 @@ from muster.core.ledger.commands import ClearFloor, Command, SetFloor
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.missions import CHARGE, DROP, PICK
-from muster.core.types import Pose2D, RobotId, TaskId, TaskState, separation
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles.types.messages import (
     AT_NODE_M,
     Action,
     ActionStatus,
@@ -36,7 +35,8 @@ from muster.core.vehicles.messages import (
     VehicleOrder,
     VehicleState,
 )
-from muster.core.vehicles.work import CARRY
+from muster.core.services.vehicles.types.work import CARRY
+from muster.core.types import Pose2D, RobotId, TaskId, TaskState, separation
 from muster.invariants.separation import TOUCH_M
 from muster.simulation.referees.judge import Judge
 from muster.simulation.robot import Surroundings

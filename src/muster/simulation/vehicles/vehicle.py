@@ -17,8 +17,8 @@ from dataclasses import dataclass, field
 
 from msgspec.structs import replace
 
-from muster.core.types import Pose2D, separation
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles.orders import has_moved
+from muster.core.services.vehicles.types.messages import (
     AT_NODE_M,
     CANCEL_ORDER,
     FACTSHEET_REQUEST,
@@ -39,7 +39,7 @@ from muster.core.vehicles.messages import (
     VehicleOrder,
     VehicleState,
 )
-from muster.core.vehicles.orders import has_moved
+from muster.core.types import Pose2D, separation
 from muster.simulation.vehicles.habits import Habits
 
 ARRIVED_M = 0.08

@@ -15,8 +15,7 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any
 
-from muster.core.types import Pose2D, separation
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles.types.messages import (
     CANCEL_ORDER,
     START_PAUSE,
     STOP_PAUSE,
@@ -31,6 +30,7 @@ from muster.core.vehicles.messages import (
     VehicleOrder,
     VehicleState,
 )
+from muster.core.types import Pose2D, separation
 from muster.simulation.vehicles.vehicle import ModelledVehicle
 
 Json = dict[str, Any]

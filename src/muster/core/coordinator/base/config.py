@@ -30,6 +30,7 @@ from muster.core.progress.recovery import (
 from muster.core.queues import KnownQueues
 from muster.core.radio import RadioConfig
 from muster.core.raft.config import RaftConfig
+from muster.core.services.vehicles.types.config import VehicleConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
 from muster.core.site_versions import SiteHistory
@@ -44,7 +45,6 @@ from muster.core.types import (
     RobotProfile,
     separation,
 )
-from muster.core.vehicles.config import VehicleConfig
 
 WALK = GO_TO
 """The kind of task by which bodies go where nobody has sent them: out of zones, home, ahead."""

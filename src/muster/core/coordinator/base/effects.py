@@ -25,9 +25,9 @@ from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.history import Archive
 from muster.core.remedies import Remedy
+from muster.core.services.vehicles.types.messages import VehicleCommand
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Cargo, GroupId, Response, RobotId, Severity, TaskId, TaskSpec
-from muster.core.vehicles.messages import VehicleCommand
 from muster.core.waits import Wait
 
 

@@ -12,9 +12,9 @@ import msgspec
 from muster.core.allocation.search import Plan
 from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.floor.messages import FloorRequest
-from muster.core.learning.learner import Memory
-from muster.core.learning.own_models import StepResult, Training
-from muster.core.rollout.agent import LadderStatus
+from muster.core.services.learning.types.events import ModelTrained, RecordsRead
+from muster.core.services.rollout.types.orders import ModelsSensed
+from muster.core.services.vehicles.types.events import BrokerLinked, VehicleHeard, VehicleStopAsked
 from muster.core.types import (
     Cargo,
     GroupId,
@@ -26,7 +26,6 @@ from muster.core.types import (
     TaskId,
     TaskResult,
 )
-from muster.core.vehicles.messages import VehicleNews
 from muster.core.waits import Wait
 
 
@@ -165,25 +164,6 @@ class SkillEnded(msgspec.Struct, frozen=True):
     """The load to pick up was not there."""
 
 
-class ModelsSensed(msgspec.Struct, frozen=True):
-    """How the ladders fare that the robot runs."""
-
-    statuses: tuple[LadderStatus, ...]
-
-
-class ModelTrained(msgspec.Struct, frozen=True):
-    """A step of training a user's own model has ended, or an averaging."""
-
-    training: Training
-    result: StepResult
-
-
-class RecordsRead(msgspec.Struct, frozen=True):
-    """The robot's disk had records of its tasks from before this coordinator started."""
-
-    memory: Memory
-
-
 class SearchEnded(msgspec.Struct, frozen=True):
     """The search for a better plan is over; `plan` is None if it could not be made."""
 
@@ -200,27 +180,6 @@ class KernelsLoading(msgspec.Struct, frozen=True):
     in between, because one search in plain Python could outlast an election timeout."""
 
     is_loading: bool
-
-
-class BrokerLinked(msgspec.Struct, frozen=True):
-    """This member has subscribed to the vehicles' topics, or has lost the broker. Only a `Host`
-    takes this event and the next two."""
-
-    is_up: bool
-
-
-class VehicleHeard(msgspec.Struct, frozen=True):
-    """A valid message of a vehicle has arrived from the broker."""
-
-    vehicle: RobotId
-    news: VehicleNews
-
-
-class VehicleStopAsked(msgspec.Struct, frozen=True):
-    """An operator's emergency stop of a commanded vehicle has arrived, or its release."""
-
-    vehicle: RobotId
-    is_stopped: bool
 
 
 Event: TypeAlias = (

@@ -15,8 +15,8 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.editions import FILE_ENTRY, FIRST
 from muster.core.ledger.features import UNHEARD_S, common
 from muster.core.ledger.ledger import Ledger
+from muster.core.services.vehicles.types.profile import described
 from muster.core.types import RobotId, RobotProfile
-from muster.core.vehicles.profile import described
 
 
 class Roster(Mapping[RobotId, RobotProfile]):

@@ -11,10 +11,11 @@ import math
 import msgspec
 
 from muster.core.alerts import Episode, OpenAlert
-from muster.core.demand.history import DemandView
 from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
+from muster.core.services.demand.types.history import DemandView
+from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.site_versions import SiteHistory
 from muster.core.stations import StationStatus
 from muster.core.stops.table import OpenStop
@@ -31,7 +32,6 @@ from muster.core.types import (
     ScheduleStatus,
     TaskId,
 )
-from muster.core.vehicles.messages import VehicleView
 from muster.core.waits import Wait
 
 

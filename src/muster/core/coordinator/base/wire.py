@@ -98,7 +98,6 @@ import msgspec
 from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
 from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport
-from muster.core.learning.model import Update
 from muster.core.ledger.commands import Claim, NoteHelp
 from muster.core.membership.admission import Farewell, JoinAnswered, JoinAsked, RollCall
 from muster.core.membership.clocks import ClockReport, TimeTold
@@ -127,9 +126,10 @@ from muster.core.raft.messages import (
     Vote,
     VoteReply,
 )
+from muster.core.services.learning.types.model import Update
+from muster.core.services.vehicles.types.relay import LinkReport, SpeakFor
 from muster.core.stops.table import Stops
 from muster.core.types import UNREADABLE, ProtocolError, Request
-from muster.core.vehicles.relay import LinkReport, SpeakFor
 
 
 class ClaimMade(msgspec.Struct, frozen=True):
@@ -199,6 +199,10 @@ NAMESAKE = 'team.namesake'
 """All that a robot hears of its own name."""
 STOPS = 'team.stops'
 """Always travels in an envelope of its own."""
+FOR_LEADER_SERVICES = (Update,)
+"""What a member says to an optional service of its squad's leader."""
+FOR_THE_HOST = (FloorReport, FloorGrant, FloorRedirect, LinkReport, SpeakFor, Stops)
+"""What concerns the floor or the stops, and so no coordinator."""
 KINDS: dict[str, type[PeerMessage]] = {
     'raft.vote': Vote,
     'raft.vote_reply': VoteReply,

@@ -40,7 +40,6 @@ from muster.core.coordinator.leader.backups import Backups
 from muster.core.coordinator.leader.delegation import Closing, Delegation
 from muster.core.coordinator.leader.lots import Lots
 from muster.core.coordinator.leader.recall import displacements, recalls, recalls_for_room
-from muster.core.coordinator.leader.vehicle_bids import VehicleBids
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
 from muster.core.coordinator.planning.site_rules import areas_around_load
@@ -50,6 +49,7 @@ from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.ranking.shortlist import is_long
 from muster.core.ledger.task import Task
 from muster.core.membership.watch import Watch
+from muster.core.services.interface import Services
 from muster.core.types import Instant, Outlook, RobotId, Severity, TaskId, TaskState
 
 _KEY = 'award'
@@ -73,12 +73,13 @@ class Auctioneer:
         outbox: Outbox,
         planner: Planner,
         private: PrivateCosts,
+        services: Services,
     ) -> None:
         self._config = config
         self._replica = replica
         self._ledger = replica.ledger
         self._roster = workforce(config, replica.ledger)
-        self._vehicle_bids = VehicleBids(config, replica.ledger, planner)
+        self._services = services
         self._watch = watch
         self._outbox = outbox
         self._planner = planner
@@ -220,7 +221,8 @@ class Auctioneer:
             if robot not in self._config.vehicles:
                 self._outbox.send(robot, call)
             elif (seen := self._watch.sighting(robot)) is not None:
-                self._auction.answer(robot, self._vehicle_bids.answer(robot, seen, call))
+                for bids in filter(None, (x.bid(robot, seen, call) for x in self._services)):
+                    self._auction.answer(robot, bids)
 
     def _yields_to(self, robot: RobotId, lot: Task) -> bool:
         """Whether a robot holds a task that this one may displace."""

@@ -26,37 +26,40 @@ from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.edition import Editions, disagreement, follow_files
 from muster.core.coordinator.leader.oblivion import Oblivion
-from muster.core.coordinator.leader.readiness import Readiness
 from muster.core.coordinator.leader.timekeeper import Timekeeper
 from muster.core.coordinator.planning.hopeless import hopeless
-from muster.core.coordinator.planning.idle.workers import Worker
+from muster.core.coordinator.planning.planner import Planner
+from muster.core.coordinator.planning.workers import Worker
 from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
 from muster.core.coordinator.requests.spelling import Spelling
 from muster.core.coordinator.status.occurrences import due_occurrences
 from muster.core.coordinator.status.stations import due_review, given_up_loads
-from muster.core.learning.model import MAX_ROBOTS, Update
-from muster.core.learning.own_models import StepResult, Training
-from muster.core.learning.rounds import ROUND_S, Aggregator
 from muster.core.ledger.commands import (
-    AdvanceRollout,
     EnableFeatures,
     NoteHelp,
     NoteStartUp,
     SetBlockers,
     SetIdleOrders,
-    SetModel,
 )
 from muster.core.ledger.controls import START_UP_S, Restarts, count_restarts
 from muster.core.ledger.features import Feature
 from muster.core.ledger.help_requests import is_help_news
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.model_versions import ModelReport
-from muster.core.rollout.stages import StagePlanner
-from muster.core.types import Blocker, Instant, PlannedAbsence, Pose2D, Request, RobotId, Severity
+from muster.core.services.interface import LeaderContext
+from muster.core.services.table import build_services
+from muster.core.types import (
+    Blocker,
+    GroupId,
+    Instant,
+    PlannedAbsence,
+    Pose2D,
+    Request,
+    RobotId,
+    Severity,
+)
 
-MAX_DETAIL_LENGTH = 500
-"""Of what a skill says about an attempt: the ledger keeps it."""
 REVIEW_S = 0.25
 """Between looks at who should lead and vote."""
 SEVERITIES = {kind: Severity[row.severity.upper()] for kind, row in LEDGER_EVENTS.items()} | {
@@ -72,6 +75,7 @@ class LeaderTerm(abc.ABC):
     ----------
     is_top : no group is above this one. Only there are rescues ordered, blockers decided and
         ended tasks forgotten; other groups report upward first (hierarchy/child/agent.py).
+    group : its name, if it is above the squads.
     """
 
     HOUSEKEEPING_S: ClassVar[float]
@@ -85,6 +89,7 @@ class LeaderTerm(abc.ABC):
         time: TeamTime,
         is_top: bool,
         sites: SiteLibrary | None = None,
+        group: GroupId = '',
     ) -> None:
         self._config = config
         self._replica = replica
@@ -107,14 +112,10 @@ class LeaderTerm(abc.ABC):
         )
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
-        expects_work = is_top and config.idle == 'forecast'
-        self._readiness = Readiness(config, replica, self._workers) if expects_work else None
         self._house_kept_at = -math.inf
-        self._stages = StagePlanner()
-        self._aggregator = Aggregator(config.trains)
-        self._round: int | None = None
-        self._dropped: set[str] = set()
-        """Members whose newest update was dropped."""
+        self._planner = Planner(config, replica.ledger)
+        parts = config, replica, outbox, self._planner, time.now, group, is_top
+        self.services = build_services(LeaderContext(*parts, self._workers, self.model_reports))
 
     def requested(self, request: Request, now: Instant) -> None:
         """Answer an operator."""
@@ -127,41 +128,9 @@ class LeaderTerm(abc.ABC):
     def site_changed(self) -> None:
         """Judge and plan by the site that the configuration has now."""
         self._spelling = Spelling(self._config)
-        if self._readiness is not None:
-            self._readiness.site_changed()
-
-    def heard_update(
-        self, member: str, update: Update, now: Instant, most_robots: int = MAX_ROBOTS
-    ) -> None:
-        """Take what a member has learned. Of a series of bad updates the first is reported."""
-        flaw = self._aggregator.heard(member, update, now.steady, most_robots)
-        if not flaw:
-            self._dropped.discard(member)
-        elif member not in self._dropped:
-            self._dropped.add(member)
-            self._report_dropped(member, flaw)
-
-    @property
-    def averagings(self) -> list[Training]:
-        """The averagings of users' own models that this robot is to compute."""
-        return self._aggregator.averagings
-
-    def averaged(self, training: Training, result: StepResult) -> None:
-        """Take the result of one of them."""
-        self._aggregator.averaged(training, result)
-        failed = dict.fromkeys(training.fits, result.failure) if result.failure else {}
-        for member, flaw in (failed | result.dropped).items():
-            self._report_dropped(member, f'{training.name}: {flaw}')
-
-    def _report_dropped(self, member: str, flaw: str) -> None:
-        detail = f'the model update of {member} is dropped: {flaw}'
-        self._outbox.report(
-            'update_dropped', severity=Severity.WARNING, subject=member, detail=detail
-        )
-
-    def mean_update(self, now: Instant) -> Update | None:
-        """The average of what the members have learned."""
-        return self._aggregator.average(self._ledger.learned, now.steady)
+        self._planner.take_site()
+        for service in self.services:
+            service.site_changed()
 
     def applied(self, result: Applied) -> None:
         """A command took effect: publish its changes, and answer the operator."""
@@ -227,18 +196,10 @@ class LeaderTerm(abc.ABC):
             self._replica.propose(f'load {load.cargo.name}', load)
         for one in due_occurrences(self._ledger, self._config, now.node):
             self._replica.propose(f'schedule {one.name} {one.after}', one)
-        for ladder, rollout in self._ledger.rollouts.by_ladder.items():
-            if rollout.stage.is_final:
-                continue
-            if step := self._stages.next(rollout, self.model_reports(now), now.steady):
-                advance = AdvanceRollout(ladder, rollout.run, rollout.step, *step, now.node)
-                self._replica.propose(f'rollout {ladder}', advance)
-        if self._config.learning and self._ledger.all_have(Feature.LEARNING):
-            self._close_round(now)
-        if self._readiness is not None and self._ledger.all_have(Feature.DISPATCH):
-            self._readiness.tick(now)
-        elif self._ledger.duty.idle_orders:  # The setting has been turned off.
-            self._replica.propose('idle orders', SetIdleOrders({}))
+        for service in self.services:
+            service.lead(now)
+        if self._ledger.duty.idle_orders and self._config.idle != 'forecast':
+            self._replica.propose('idle orders', SetIdleOrders({}))  # The setting was turned off.
         if old := self._oblivion.due(now):
             self._replica.propose('forget tasks', old)
 
@@ -256,13 +217,6 @@ class LeaderTerm(abc.ABC):
         is_over = is_late or len(back) >= self._count_robots()
         if is_over or back != shutdown.back:
             self._replica.propose('start up', NoteStartUp(shutdown.since, back, is_over, now.node))
-
-    def _close_round(self, now: Instant) -> None:
-        before, self._round = self._round, int(now.node // ROUND_S)
-        if before not in (None, self._round) and (
-            model := self._aggregator.close_round(self._ledger.learned, now.steady, now.node)
-        ):
-            self._replica.propose('learned', SetModel(model, now.node))
 
     @abc.abstractmethod
     def common_features(self, now: Instant) -> int:
@@ -290,7 +244,7 @@ class LeaderTerm(abc.ABC):
 
     @abc.abstractmethod
     def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
-        """What the group's robots that are heard say of roll-outs."""
+        """What the group's robots that are heard say of the models that they run."""
 
     @abc.abstractmethod
     def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:

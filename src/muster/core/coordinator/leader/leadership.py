@@ -29,23 +29,18 @@ from muster.core.coordinator.leader.auctioneer import Auctioneer
 from muster.core.coordinator.leader.blockers import BlockerSearch
 from muster.core.coordinator.leader.edition import Editions
 from muster.core.coordinator.leader.help_notes import help_notes
-from muster.core.coordinator.leader.leader_term import (
-    MAX_DETAIL_LENGTH,
-    REVIEW_S,
-    SEVERITIES,
-    LeaderTerm,
-)
+from muster.core.coordinator.leader.leader_term import REVIEW_S, SEVERITIES, LeaderTerm
 from muster.core.coordinator.leader.trader import Trader
 from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.registrar import Registrar, later_life
 from muster.core.coordinator.planning.file_check import skill_to_learn
-from muster.core.coordinator.planning.idle.workers import Worker, workers_of_squad
-from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
+from muster.core.coordinator.planning.workers import Worker, workers_of_squad
 from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.coordinator.requests.team_view import CheckedTeam
 from muster.core.ledger.commands import (
+    MAX_DETAIL_LENGTH,
     BeginTask,
     Claim,
     CreditTask,
@@ -107,10 +102,9 @@ class Leadership(LeaderTerm):
         self._raft = replica.raft
         self._lookout = lookout
         parts = (config, replica, self.watch, outbox)
-        planner, private = Planner(config, replica.ledger), PrivateCosts()
-        self._planner = planner
-        self._auctioneer = Auctioneer(*parts, planner, private)
-        self._trader = Trader(*parts, planner, private)
+        private = PrivateCosts()
+        self._auctioneer = Auctioneer(*parts, self._planner, private, self.services)
+        self._trader = Trader(*parts, self._planner, private)
         self._blockers = BlockerSearch(config, replica.ledger, leader_in_way)
         self._handover_due = -math.inf
         self._review_due = -math.inf
@@ -240,7 +234,6 @@ class Leadership(LeaderTerm):
 
     def site_changed(self) -> None:
         super().site_changed()
-        self._planner.take_site()
         self._wake()
 
     def editions(self, now: Instant) -> Editions:

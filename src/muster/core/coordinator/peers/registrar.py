@@ -42,7 +42,7 @@ from muster.core.ledger.commands import (
     LoseRobot,
 )
 from muster.core.ledger.features import Feature, shortfall
-from muster.core.ledger.ledger import RosterEntry
+from muster.core.ledger.ledger import Applied, RosterEntry
 from muster.core.ledger.robots import may_still_work
 from muster.core.ledger.state import Parting
 from muster.core.membership.admission import Admission, JoinAnswered, JoinAsked
@@ -247,3 +247,15 @@ class Registrar:
 def later_life(robot: RobotId) -> str:
     """Why a robot whose disk was wiped, or that was replaced, has no part in the team."""
     return f'the team knows a later life of {robot}: this one has lost its memory, or its name'
+
+
+def part_if_told(me: RobotId, replica: Replica, result: Applied) -> None:
+    """Leave the group if the ledger says that this robot has left, and not an earlier one of its
+    name, or if it knows a later one."""
+    known = replica.ledger.roster.get(me)
+    if known is not None and known.incarnation > replica.incarnation:
+        replica.part(later_life(me))
+    for change in result.changes:
+        is_me = change.kind == 'robot_left' and change.robot == me
+        if is_me and change.data['incarnation'] == replica.incarnation:
+            replica.part(f'{me} has left the team')

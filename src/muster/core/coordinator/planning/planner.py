@@ -41,13 +41,13 @@ from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.coordinator.planning.unknown import DECLINED, UnknownWork
 from muster.core.coordinator.planning.zone_queues import has_zone_queue, zone_wait_s
 from muster.core.floor.messages import FloorRequest
-from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.task import Task
 from muster.core.missions import CHARGE
 from muster.core.progress.obstructions import refusal_for
 from muster.core.queues import rank
+from muster.core.services.learning.types.corrections import STATED, Corrections
 from muster.core.types import (
     Outlook,
     Pose2D,

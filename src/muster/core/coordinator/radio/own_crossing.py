@@ -58,7 +58,7 @@ class OwnCrossing:
 
     def report(self, coordinator: Coordinator, now: float) -> RadioReport | None:
         """Return what the team's leader is to know; None on a site where nothing is to tell."""
-        config, restarts = coordinator.config, coordinator.restarts
+        config, restarts = coordinator.config, coordinator.floor.restarts
         if not (config.roadmap.rules.local.without_radio or restarts):
             return None
         is_ready = self._active is not None and not self._hands_over(coordinator, now)
@@ -70,7 +70,7 @@ class OwnCrossing:
             self._active.since if self._active is not None and is_ready else None,
             self._ended,
             restarts,
-            work=coordinator.attempt,
+            work=coordinator.floor.attempt,
         )
 
     def permit(self, grant: FloorGrant, contact_at: float, retreat_m: float) -> GrantFloor:
@@ -121,7 +121,7 @@ class OwnCrossing:
 
 
 def _covers(record: Crossing, coordinator: Coordinator) -> bool:
-    return record.work is None or coordinator.attempt in (NO_ATTEMPT, record.work)
+    return record.work is None or coordinator.floor.attempt in (NO_ATTEMPT, record.work)
 
 
 def motion_bounds(ledger: Ledger) -> dict[RobotId, MotionBound]:

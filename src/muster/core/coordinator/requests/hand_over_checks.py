@@ -14,8 +14,8 @@ from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.parts import MOST_REACH_M, SKILLS, STOPS, Options, options_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.patches import NO_FIELDS, differences
+from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.types import HAND_OVER, UNREADABLE, TaskSpec, separation
-from muster.core.vehicles.config import VEHICLE
 
 _FIELDS = frozenset(
     'kind stops parameters capabilities quantities priority earliest_start_s deadline_s '  # noqa: SIM905

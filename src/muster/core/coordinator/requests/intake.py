@@ -34,12 +34,13 @@ from muster.core.coordinator.requests.job_checks import (
 )
 from muster.core.coordinator.requests.rescue import STAND_BY
 from muster.core.coordinator.requests.station_checks import station_flaws
-from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.hand_over.parts import parts_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
 from muster.core.loads import with_default_transfers
 from muster.core.missions import CHARGE, from_step, step_spec
+from muster.core.services.learning.types.corrections import STATED, Corrections
+from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.step_checks import NESTED_FOLLOW_UPS, has_follow_ups
 from muster.core.time_steps import EARLIEST_DATE, LATEST_DATE
 from muster.core.transfer.messages import file_flaw
@@ -59,7 +60,6 @@ from muster.core.types import (
     TaskState,
     separation,
 )
-from muster.core.vehicles.config import VEHICLE
 
 MAX_REQUEST_BYTES = 16 * 1024
 MAX_NOTICES_BYTES = 4096

@@ -11,6 +11,7 @@ from typing import TypeVar
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.types import (
     CONFIRM,
     HAND_OVER,
@@ -26,7 +27,6 @@ from muster.core.types import (
     Submit,
     TaskSpec,
 )
-from muster.core.vehicles.config import VEHICLE
 
 _Work = TypeVar('_Work', TaskSpec, Step)
 

@@ -31,8 +31,8 @@ from muster.core.progress.alerts import Line, advice_for
 from muster.core.progress.obstructions import Obstructions
 from muster.core.progress.recovery import STALL_S
 from muster.core.remedies import Remedy
+from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.types import Pause, RobotId, RobotProfile, TaskId, TaskState
-from muster.core.vehicles.config import VEHICLE
 from muster.core.waits import LANE_MARK, Wait, WaitKind
 
 CODE = 'tasks_blocked'

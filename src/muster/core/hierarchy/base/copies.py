@@ -17,6 +17,7 @@ from muster.core.ledger import commands
 from muster.core.ledger.features import Feature
 from muster.core.ledger.state import LedgerState
 from muster.core.membership.units import (
+    LearningGrant,
     UnitGrant,
     UnitReport,
     fingerprint,
@@ -116,6 +117,11 @@ def outdated(ledger: LedgerState, report: UnitReport) -> dict[str, Any]:
         if (known := getattr(report, one.report_field, None)) is not None
         and one.is_outdated(known, one.version(ledger))
     }
+
+
+def grant_type(sections: dict[str, Any]) -> type[UnitGrant]:
+    """Return the message that can carry these sections."""
+    return LearningGrant if 'learned' in sections else UnitGrant
 
 
 def proposals(

@@ -12,8 +12,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from muster.core.allocation.config import MotionProfile, SkillProfile
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import planned_work
-from muster.core.learning.corrections import STATED, Corrections
 from muster.core.membership.units import Summary
+from muster.core.services.learning.types.corrections import STATED, Corrections
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pace, Pose2D, TaskSpec
 

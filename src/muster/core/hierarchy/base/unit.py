@@ -11,12 +11,12 @@ from typing import Protocol
 from muster.core.allocation.messages import Lot
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.leader.edition import Editions
-from muster.core.learning.model import Update
 from muster.core.ledger.commands import NoteHelp
 from muster.core.ledger.controls import Restarts
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import Headcount, Summary
 from muster.core.model_versions import ModelReport
+from muster.core.services.interface import Services
 from muster.core.types import Blocker, GroupId, Instant, Pose2D, RobotId, RobotProfile, TaskId
 
 
@@ -28,6 +28,9 @@ class Unit(Protocol):
 
     @property
     def replica(self) -> Replica: ...
+
+    @property
+    def services(self) -> Services: ...
 
     def summary(self, now: Instant) -> Summary:
         """How its robots fare."""
@@ -56,9 +59,6 @@ class Unit(Protocol):
 
     def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
         """The requests for help that robots beneath make, and those that are over."""
-
-    def mean_update(self, now: Instant) -> Update | None:
-        """The average of what the robots beneath have learned."""
 
     def clock_readings(self) -> tuple[Reading, ...]:
         """What the wall clocks of the robots beneath show."""

@@ -32,7 +32,6 @@ from muster.core.hierarchy.base import copies
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.base.unit import Unit
 from muster.core.hierarchy.child.wishes import Wishes
-from muster.core.learning.rounds import ROUND_S
 from muster.core.ledger.cargo import recent_notes
 from muster.core.ledger.commands import (
     AmendTask,
@@ -89,7 +88,6 @@ class Agent:
         self._clocks = ClockReporter(outbox, time)
         self._above = above
         self._outbox = outbox
-        self._round = -1
         self._term_above = 0
         self._seen = 0
         """Steps of that term's orders that were received."""
@@ -351,20 +349,13 @@ class Agent:
             restarts=self.unit.restarts(now) if ledger.duty.is_shut_down else None,
         )
         if ledger.all_have(Feature.LEARNING):
-            report = self._with_learning(report, learned, now)
+            report = LearningReport(**msgspec.structs.asdict(report), learned=learned, update=None)
+        for service in self.unit.services:
+            report = service.report_up(report, now)
         self._outbox.send(self.contact, report)
         if notes := self.unit.help_notes(now):
             self._outbox.send(self.contact, HelpReport(notes))
         self._clocks.tick(self.contact, ledger, self.unit.clock_readings)
-
-    def _with_learning(self, report: UnitReport, learned: int, now: Instant) -> LearningReport:
-        """The unit's average goes up once in a round, after its robots' updates have come."""
-        before, self._round = self._round, int(now.node / ROUND_S + 0.25)
-        return LearningReport(
-            **msgspec.structs.asdict(report),
-            learned=learned,
-            update=self.unit.mean_update(now) if before != self._round else None,
-        )
 
     def _give_back(self, now: Instant) -> None:
         """Have members let go of what is not this group's any more, or not to be done here; then

@@ -24,7 +24,6 @@ from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.planner import Planner, work_of
 from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.hierarchy.base.summary import merge
-from muster.core.learning.model import Update
 from muster.core.ledger.commands import NoteHelp
 from muster.core.ledger.controls import Restarts, count_restarts
 from muster.core.ledger.features import Feature, common
@@ -34,6 +33,7 @@ from muster.core.membership.clocks import Reading
 from muster.core.membership.units import Headcount, RobotSchedule, Summary
 from muster.core.membership.watch import Watch
 from muster.core.model_versions import ModelReport
+from muster.core.services.interface import Services
 from muster.core.squads.forming import halve, reunite
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import (
@@ -83,6 +83,10 @@ class Squad:
     @property
     def name(self) -> GroupId:
         return self._config.profile.squad
+
+    @property
+    def services(self) -> Services:
+        return self._coordinator.leader_services
 
     def summary(self, now: Instant) -> Summary:
         """How its robots fare."""
@@ -162,10 +166,6 @@ class Squad:
     def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
         """The requests for help that its robots make, and those that are over."""
         return help_notes(self.replica.ledger, self._watch.asking.values(), False, now.node)
-
-    def mean_update(self, now: Instant) -> Update | None:
-        """The average of what the robots beneath have learned."""
-        return self._coordinator.mean_update(now)
 
     def clock_readings(self) -> tuple[Reading, ...]:
         return self._coordinator.clock_readings()

@@ -37,13 +37,14 @@ from muster.core.hierarchy.base.summary import guess
 from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.hierarchy.parent.order_book import as_ordered, urgency
 from muster.core.hierarchy.parent.team_plan import TeamPlan
-from muster.core.hierarchy.parent.vehicle_offers import VehicleOffers
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.ranking.shortlist import Shortlist, front_of
 from muster.core.ledger.task import Task
 from muster.core.queues import AGES
+from muster.core.services.interface import Services
+from muster.core.services.vehicles.types.config import needs_vehicle
 from muster.core.types import GroupId, Instant, RobotId, TaskId, TaskState
 
 ASKED = 3
@@ -84,11 +85,11 @@ class Dealer:
         attendance: Attendance,
         outbox: Outbox,
         plan: TeamPlan,
-        vehicles: VehicleOffers,
+        services: Services,
         has_robot: Callable[[GroupId, RobotId], bool] = lambda unit, robot: True,
     ) -> None:
         self._has_robot = has_robot
-        self._vehicles = vehicles
+        self._services = services
         self._offered: set[TaskId] = set()
         """In the last round. A hand-over that nobody took then lets others go first."""
         self._config = config
@@ -277,7 +278,7 @@ class Dealer:
             self._outbox.send(self._attendance.contacts[unit], offer)
 
     def _for_robots(self, company: Company) -> Company:
-        return tuple(task for task in company if not self._vehicles.are_needed_for(task))
+        return tuple(x for x in company if not needs_vehicle(x.spec, self._ledger.vehicles))
 
     def _totals(
         self, company: Company, costs: Mapping[TaskId, Mapping[GroupId, float]]
@@ -314,7 +315,8 @@ class Dealer:
         companies = sorted(companies, key=lambda one: (-self._rank(one), _turn(one[0], turn)))
         known = self._ledger.tasks  # a task may have changed while its price was asked for
         companies = [one for one in companies if all(known[task.id] is task for task in one)]
-        offers = self._vehicles.costs([task for one in companies for task in one], now)
+        tasks = [task for one in companies for task in one]
+        offers = {k: x for one in self._services for k, x in one.costs(tasks, now).items()}
         for whole in companies:
             company, driven = self._for_robots(whole), self._to_vehicles(whole, offers, dealt)
             if len(company) + len(driven) < len(whole):

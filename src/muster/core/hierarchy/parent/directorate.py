@@ -26,14 +26,8 @@ from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.edition import Editions
 from muster.core.coordinator.leader.help_notes import help_notes
-from muster.core.coordinator.leader.leader_term import (
-    MAX_DETAIL_LENGTH,
-    REVIEW_S,
-    SEVERITIES,
-    LeaderTerm,
-)
-from muster.core.coordinator.planning.idle.workers import Worker, workers_in_summary
-from muster.core.coordinator.planning.planner import Planner
+from muster.core.coordinator.leader.leader_term import REVIEW_S, SEVERITIES, LeaderTerm
+from muster.core.coordinator.planning.workers import Worker, workers_in_summary
 from muster.core.coordinator.requests.team_view import CheckedTeam
 from muster.core.coordinator.requests.together import Crews, task_that_needs
 from muster.core.hierarchy.base import copies
@@ -50,10 +44,10 @@ from muster.core.hierarchy.parent.seating import Seating
 from muster.core.hierarchy.parent.sizing import Sizing
 from muster.core.hierarchy.parent.team_plan import TeamPlan
 from muster.core.hierarchy.parent.turns import Turns
-from muster.core.hierarchy.parent.vehicle_offers import VehicleOffers
 from muster.core.ledger import missions
 from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import (
+    MAX_DETAIL_LENGTH,
     BeginTask,
     EnableFeatures,
     EndTask,
@@ -66,18 +60,16 @@ from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import (
-    LearningGrant,
-    LearningReport,
     News,
     Stage,
     Summary,
-    UnitGrant,
     UnitReport,
     fingerprint,
     fingerprint_of_crews,
 )
 from muster.core.missions import is_same_step
 from muster.core.model_versions import ModelReport
+from muster.core.services.interface import Source
 from muster.core.types import (
     Blocker,
     GroupId,
@@ -133,19 +125,17 @@ class Directorate(LeaderTerm):
         time: TeamTime,
         sites: SiteLibrary | None = None,
     ) -> None:
-        super().__init__(config, replica, outbox, time, bool(squads), sites)
+        super().__init__(config, replica, outbox, time, bool(squads), sites, group.name)
         self._squads = squads
         self._judged_by: tuple[Crews, tuple[CoordinatorConfig, ...]] | None = None
         """Who belongs to the squads, and their configurations with these robots."""
         self.attendance = Attendance(group, replica, time.now)
         self._group = group
         self._has_authority = has_authority
-        self._planner = Planner(config, replica.ledger)
-        self.vehicles = VehicleOffers(config, replica.ledger, self._planner, time.now)
         team = self._planner.team
         self._plan = TeamPlan(team, group.name, replica, self.attendance, self._crews_now, outbox)
         self._dealer = Dealer(
-            config, replica, self.attendance, outbox, self._plan, self.vehicles, self._has_robot
+            config, replica, self.attendance, outbox, self._plan, self.services, self._has_robot
         )
         self._seating = Seating(group, replica, outbox, config.edition)
         self._seats_due = -math.inf
@@ -240,7 +230,6 @@ class Directorate(LeaderTerm):
         return (*told, *kept)
 
     def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
-        """What the robots beneath that are heard say of roll-outs."""
         return tuple(one for unit in self._heard(now) for one in self._reports[unit].models)
 
     def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
@@ -311,8 +300,7 @@ class Directorate(LeaderTerm):
         for news in report.news:
             self._note(unit, news, now)
         self._reports[unit] = report
-        if isinstance(report, LearningReport) and report.update is not None:
-            self.heard_update(unit, report.update, now)
+        self.services.step(report, now, Source(unit))
         if report.crews is not None:
             self._crews[unit] = report.crews
             self._crews_heard += 1
@@ -364,7 +352,6 @@ class Directorate(LeaderTerm):
     def site_changed(self) -> None:
         super().site_changed()
         self._judged_by = None
-        self._planner.take_site()
         self._plan.team = self._planner.team
         self._dealer.wake()
 
@@ -459,7 +446,7 @@ class Directorate(LeaderTerm):
         seats, homes = self._replica.raft.membership.voters, self._elsewhere(report)
         knows_seats = report.seats in (0, fingerprint(seats))
         sections = copies.outdated(self._ledger, report)
-        grant = (LearningGrant if 'learned' in sections else UnitGrant)(
+        grant = copies.grant_type(sections)(
             **sections,
             term=self._replica.raft.term,
             unit_term=report.term,

@@ -43,6 +43,7 @@ from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.membership.clocks import ClockReport
 from muster.core.membership.units import AskThere, HomeAsked, UnitReport
 from muster.core.progress.obstructions import Obstructions
+from muster.core.services.interface import NO_SERVICES, Services
 from muster.core.types import Instant, Request, RobotId, TaskId
 
 PACE = 2.0
@@ -121,6 +122,11 @@ class Station:
     def directorate(self) -> Directorate | None:
         """None unless this robot leads the group."""
         return self._role.term
+
+    @property
+    def services(self) -> Services:
+        """Those of its term; none unless this robot leads the group."""
+        return self.directorate.services if self.directorate is not None else NO_SERVICES
 
     @property
     def leader_alerts(self) -> tuple[Warn, ...]:
@@ -203,7 +209,7 @@ class Station:
         barred = barring_areas(task, self.config, at) if task is not None else ''
         known = obstructions or Obstructions()
         of_route = route_waits(task, self.config, self.ledger, known) if task else ()
-        refused = self.directorate.vehicles.account(task_id) if self.directorate else None
+        refused = next(filter(None, (one.account(task_id) for one in self.services)), None)
         return explain(self.ledger, task_id, at, refused, missing, barred, of_route)
 
     def _note_leader(self, now: Instant) -> None:

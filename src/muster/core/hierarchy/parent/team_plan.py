@@ -46,11 +46,11 @@ from muster.core.coordinator.planning.backlog_plan import LONGEST, is_loose
 from muster.core.coordinator.planning.batch import BATCH_TASKS
 from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.kernel import is_compiled
-from muster.core.learning.corrections import STATED
 from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.ranking.shortlist import front_of
 from muster.core.ledger.task import Task
 from muster.core.membership.units import RobotSchedule
+from muster.core.services.learning.types.corrections import STATED
 from muster.core.types import GroupId, Instant, Pose2D, RobotId, RobotProfile, TaskId, TaskState
 
 MOST_ROBOTS, MOST_HELD, MOST_PENDING = 32, 300, 200

@@ -26,8 +26,8 @@ import msgspec
 from msgspec.structs import replace
 
 from muster.core.missions import DROP, GO_TO, PICK
+from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.types import MEET, MISSION, Step, TaskSpec
-from muster.core.vehicles.config import VEHICLE
 
 SKILLS = (GO_TO, PICK, DROP)
 """What the team file must declare."""

@@ -36,9 +36,9 @@ from muster.core.loads import (
     named_load,
     picks_to_drop,
 )
+from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.stations import Action, Visit, members_of, steps_of, visits_of
 from muster.core.types import StepStatus, TaskState
-from muster.core.vehicles.config import VEHICLE
 from muster.core.waits import Wait, WaitKind
 
 _NOT_PERFORMED = (StepStatus.SKIPPED, StepStatus.FAILED)

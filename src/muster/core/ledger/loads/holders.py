@@ -10,9 +10,9 @@ from muster.core.ledger.loads.history import location_at, table_from_tasks
 from muster.core.ledger.loads.table import Location
 from muster.core.ledger.state import LedgerState
 from muster.core.loads import CARRY, PICK, delivery_of, named_load
+from muster.core.services.vehicles.types.records import Load
 from muster.core.stations import steps_of
 from muster.core.types import RobotId, TaskState
-from muster.core.vehicles.records import Load
 
 
 def begin_table(state: LedgerState) -> None:

@@ -9,7 +9,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import Field, model_validator
 
-from muster.core.vehicles.messages import (
+from muster.core.services.vehicles.types.messages import (
     CANCEL_ORDER,
     FACTSHEET_REQUEST,
     START_PAUSE,

@@ -11,9 +11,9 @@ from typing import Annotated, Any, Literal
 
 from pydantic import ConfigDict, Field, field_validator, model_validator
 
+from muster.core.services.vehicles.types.config import VehicleConfig
+from muster.core.services.vehicles.types.messages import STOP_CHARGING
 from muster.core.types import HAND_OVER
-from muster.core.vehicles.config import VehicleConfig
-from muster.core.vehicles.messages import STOP_CHARGING
 from muster.runtime.files.member_entry import RobotName
 from muster.runtime.files.vehicles.broker import BrokerEntry
 from muster.runtime.files.vehicles.dialect import Dialect

@@ -7,11 +7,15 @@ from __future__ import annotations
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.execution.energy.docks import Docks
-from muster.core.coordinator.planning.idle.turns import FAST_UNTIL, LEAST_GAIN
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.queues import HIGH_PRIORITY
 from muster.core.types import RobotReport
+
+FAST_UNTIL = 0.8
+"""[0..1] above which batteries charge slowly, so that a dock serves another robot better."""
+LEAST_GAIN = 0.05
+"""[0..1] below its target from which a robot sets out, so that late advice starts nothing."""
 
 
 class Advice:

@@ -1,0 +1,211 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds places off the lanes, and gives them to idle robots by the expected orders."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+
+import numpy as np
+
+from muster.core.coordinator.base.config import SIT, CoordinatorConfig
+from muster.core.coordinator.planning.site_rules import body_of
+from muster.core.coordinator.planning.workers import Worker
+from muster.core.services.demand.posts import Coverage
+from muster.core.services.demand.types.history import Origin
+from muster.core.site.access import BLOCKED_M
+from muster.core.site.local_rules import RADIO_MARGIN_M
+from muster.core.types import Pose2D, RobotId, Stop, separation
+
+MOST_ORIGINS, MOST_MOVED, MOST_SURVEYED = 16, 6, 1
+"""These bound one step: origins, robots that may move, and places whose surroundings are new."""
+NEAR_EACH = 4
+"""Parking places, and spots beside the lanes, that are tried for an origin or a robot."""
+MOST_OTHERS, MOST_JUNCTIONS = 16, 8
+"""Busy robots that are counted, and junctions that are tried around the origins or the robots."""
+AT_PLACE_M = 0.5
+
+
+class WaitingPlaces:
+    """Kept by the team's leader for one version of the site."""
+
+    def __init__(self, config: CoordinatorConfig) -> None:
+        self._config, self._roadmap = config, config.roadmap
+        self._apart_m = body_of(config).spacing_m
+        self._near: dict[str, list[Stop]] = {}
+        self._turn = 0
+        self._adjacent: defaultdict[str, list[str]] = defaultdict(list)
+        for a, b in sorted(self._roadmap.lanes):
+            self._adjacent[a].append(b)
+            self._adjacent[b].append(a)
+
+    def assign(
+        self,
+        idle: Sequence[Worker],
+        posts: Mapping[RobotId, Stop],
+        orders: Mapping[Origin, float],
+        taken: Sequence[Pose2D],
+        *,
+        others: Sequence[Worker],
+        wanted: int,
+        busy: float,
+    ) -> dict[RobotId, Stop]:
+        """Where robots are to wait. The others stand well where they are.
+
+        Parameters
+        ----------
+        posts : where they have been sent before.
+        taken : where robots stand or go that cannot be moved.
+        others : robots that will be free elsewhere, so that fewer are needed there.
+        wanted : how many wait for work. The rest only keep off the lanes, or sit down.
+        """
+        roadmap, config = self._roadmap, self._config
+        origins = self._busiest(orders)
+        posts = {x.name: posts[x.name] for x in idle if x.name in posts}
+        posts = {name: stop for name, stop in posts.items() if self._is_usable(stop, taken)}
+        shares = np.array([orders[one] for one in origins])
+        if not (idle and shares.sum() > 0):
+            return posts
+        kinds, _, names = zip(*(one.partition('@') for one in origins), strict=True)
+        self._turn += MOST_MOVED
+        moved = sorted({(self._turn + n) % len(idle) for n in range(MOST_MOVED)})
+        nearby = [roadmap.name_near(idle[n].pose) for n in moved]
+        anchors = (*self._with_junctions(names), *self._with_junctions(nearby))
+        free = [stop for stop in self._around(anchors) if self._is_usable(stop, taken)]
+        own = [self._pose(posts[x.name]) if x.name in posts else x.pose for x in idle]
+        places = [*map(self._pose, free), *own]
+        others = sorted(others, key=lambda one: one.free_in_s)[:MOST_OTHERS]
+        starts = [idle[n].pose for n in moved]
+        if not roadmap.precompute(iter([*places, *starts, *(x.pose for x in others)])):
+            return posts
+        goals = [roadmap.places[name] for name in names]
+        to_origin = self._metres(places, goals)
+        from_others = self._metres([one.pose for one in others], goals)
+        for row, one in zip(from_others, others, strict=True):
+            delay_m = one.free_in_s * one.motion.speed
+            row += [delay_m if one.can_do(kind, config) else np.inf for kind in kinds]
+        walks = np.full((len(idle), len(free)), np.inf)
+        walks[moved] = self._metres(starts, places[: len(free)])
+        is_able = np.array([[one.can_do(kind, config) for kind in kinds] for one in idle])
+        remoteness = np.where(is_able, np.minimum(to_origin[len(free) :], 1e6), 1e6) @ shares
+        is_seated = np.array(
+            [x.name in posts and posts[x.name].place in config.seats for x in idle]
+        )
+        resting = np.lexsort((remoteness, is_seated))[wanted:].tolist()
+        is_able[resting] = False
+        coverage = Coverage(
+            shares=shares / shares.sum(),
+            to_origin=to_origin,
+            from_others=from_others,
+            walks=walks,
+            clashes=self._clashes(places)[:, : len(free)],
+            is_able=is_able,
+            is_in_the_way=np.array(
+                [
+                    n in moved and not (x.name in posts or self._is_aside(x.pose))
+                    for n, x in enumerate(idle)
+                ]
+            ),
+            busy=busy,
+        )
+        posts |= {idle[n].name: free[place] for n, place in coverage.moves(moved).items()}
+        for one in (idle[n] for n in resting if n in moved and not is_seated[n]):
+            occupied = [*taken, *map(self._pose, posts.values())]
+            can_rest = one.can_do(SIT, config) and not one.motion.sits_on_floor
+            if can_rest and (seat := self._seat(one, occupied)) is not None:
+                posts[one.name] = seat
+        return posts
+
+    def dock_detour_s(self, robot: Worker, orders: Mapping[Origin, float]) -> float:
+        """[s] by which the walk to the next order is expected to be longer by way of a dock."""
+        places, origins = self._roadmap.places, self._busiest(orders)
+        docks = [places[name] for name in self._config.docks]
+        if not self._roadmap.precompute(iter([robot.pose, *docks])):
+            return math.inf  # A later plan will know it.
+        to_docks = self._metres([robot.pose], docks)[0]
+        goals = [places[one.partition('@')[2]] for one in origins]
+        metres = self._metres([robot.pose, docks[to_docks.argmin()]], goals)
+        has_route = np.isfinite(metres).all(axis=0)
+        weights = np.array([orders[one] for one in origins])[has_route]
+        if not weights.sum() > 0:
+            return 0.0
+        direct, onward = metres[:, has_route] @ weights / weights.sum()
+        return float(to_docks.min() + onward - direct) / robot.motion.speed
+
+    def _busiest(self, orders: Mapping[Origin, float]) -> list[Origin]:
+        known = (one for one in orders if one.partition('@')[2] in self._roadmap.places)
+        return sorted(known, key=orders.__getitem__, reverse=True)[:MOST_ORIGINS]
+
+    def _with_junctions(self, names: Sequence[str]) -> list[str]:
+        """The junction before a station is nearly as close to it, and closer to all others."""
+        adjacent = (other for name in names for other in self._adjacent.get(name, ()))
+        return [*names, *itertools.islice(dict.fromkeys(adjacent), MOST_JUNCTIONS)]
+
+    def _metres(self, starts: Sequence[Pose2D], goals: Sequence[Pose2D]) -> np.ndarray:
+        metres = self._roadmap.via_places(starts, goals)
+        return np.where(metres < BLOCKED_M, metres, np.inf)
+
+    def _seat(self, robot: Worker, taken: Sequence[Pose2D]) -> Stop | None:
+        seats = (
+            Stop(place=name)
+            for name in self._config.seats
+            if self._can_stay_at(self._roadmap.places[name])
+        )
+        walks = {
+            x: self._roadmap.distance(robot.pose, self._pose(x))
+            for x in seats
+            if self._is_usable(x, taken)
+        }
+        return min((x for x in walks if walks[x] < math.inf), key=walks.__getitem__, default=None)
+
+    def _around(self, names: Sequence[str]) -> list[Stop]:
+        new = (x for x in names if x not in self._near and x in self._roadmap.places)
+        for name in itertools.islice(new, MOST_SURVEYED):
+            self._near[name] = self._survey(self._roadmap.places[name])
+        return list(dict.fromkeys(stop for name in names for stop in self._near.get(name, ())))
+
+    def _survey(self, anchor: Pose2D) -> list[Stop]:
+        """The nearest parking places, and spots beside the lanes that face the anchor."""
+        config, places = self._config, self._roadmap.places
+        bays = sorted(config.parking, key=lambda name: separation(places[name], anchor))
+        spots = filter(self._is_aside, config.spots.near(anchor) if config.spots else ())
+        facing = (
+            Pose2D(at.x, at.y, round(math.atan2(anchor.y - at.y, anchor.x - at.x), 2), at.level)
+            for at in itertools.islice(spots, NEAR_EACH)
+        )
+        stops = [*(Stop(place=x) for x in bays[:NEAR_EACH]), *(Stop(pose=at) for at in facing)]
+        return [stop for stop in stops if self._can_stay_at(self._pose(stop))]
+
+    def _can_stay_at(self, at: Pose2D) -> bool:
+        book, level = self._roadmap.rules.local, self._roadmap.on_level(at).level
+        has_radio = book.without_radio_at(level, complex(at.x, at.y), RADIO_MARGIN_M) is None
+        return has_radio and self._config.can_wait_at(at)
+
+    def _is_aside(self, at: Pose2D) -> bool:
+        places = map(
+            self._roadmap.places.__getitem__, (*self._config.parking, *self._config.seats)
+        )
+        is_parked = any(separation(at, place) < AT_PLACE_M for place in places)
+        return is_parked or not self._roadmap.lanes_near(at, self._apart_m)
+
+    def _is_usable(self, stop: Stop, taken: Sequence[Pose2D]) -> bool:
+        at = self._roadmap.pose_of(stop)
+        return (
+            at is not None
+            and not self._roadmap.forbids(at)
+            and all(separation(at, other) >= self._apart_m for other in taken)
+        )
+
+    def _clashes(self, poses: Sequence[Pose2D]) -> np.ndarray:
+        points = np.array([complex(at.x, at.y) for at in poses])
+        levels = np.array([self._roadmap.on_level(at).level for at in poses])
+        return np.asarray(
+            (abs(points[:, None] - points) < self._apart_m) & (levels[:, None] == levels)
+        )
+
+    def _pose(self, stop: Stop) -> Pose2D:
+        return self._roadmap.pose_of(stop) or stop.pose
