@@ -126,6 +126,21 @@ def test_robots_that_are_stuck_at_a_door_are_one_incident_from_the_start():
     assert (early.place, early.next_step) == ('at pharmacy', 'Check the door')
 
 
+def test_a_stuck_robot_stays_one_incident_when_it_blocks_others():
+    remedies = (Remedy('Take t back', 'take_back', {'task_id': 't'}),)
+    for code in ('robot_stuck', 'floor_blocked'):
+        (found,) = incidents_of([alert(code, 'r1', remedies=remedies)], TeamState(team()))
+        assert (found.id, found.remedies) == ('robot_stuck:r1', remedies)
+
+
+def test_a_stop_of_all_needs_no_alert_unless_a_robot_is_not_heard():
+    stopped = dict.fromkeys(('r1', 'r2', 'r3'), STOPPED)
+    assert [x.id for x in incidents_of([], TeamState(team(**stopped)))] == ['team_stopped:team']
+    assert incidents_of([], TeamState(team(['r1'], **stopped))) == ()
+    (found,) = incidents_of([alert('tasks_blocked', 'r2')], TeamState(team(['r1'], **stopped)))
+    assert found.id == 'team_stopped:team' and 'r1' in found.detail
+
+
 def test_a_stop_of_all_is_one_incident():
     stopped = dict.fromkeys(('r1', 'r2', 'r3'), STOPPED)
     (found,) = incidents_of(

@@ -109,6 +109,7 @@ class _Sign:
     subject_kind: str = 'robot'
     alert: Alert | None = None
     detail: str = ''
+    is_doubted: bool = False
 
 
 @runtime_checkable
@@ -157,7 +158,7 @@ def incidents_of(alerts: Sequence[Alert], state: TeamState) -> tuple[Incident, .
     found = (
         _incident(key, group, state)
         for key, group in groups.items()
-        if any(one.alert or one.cause in AT_ONCE for one in group)
+        if any(one.alert or (one.cause in AT_ONCE and not one.is_doubted) for one in group)
     )
     return tuple(sorted(found, key=lambda x: (PRIORITIES.index(x.priority), x.since, x.id)))
 
@@ -201,9 +202,12 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
         'team_paused': bool(state.team and state.team.pause),
     }
     operations = {x.operation for one in alerts for x in one.remedies}
+    unheard = ', '.join(sorted(name for cause, name in found if cause == 'silent'))
     for cause, holds in of_team.items():
         if holds or (cause in _BUTTONS and _BUTTONS[cause][1] in operations):
-            yield _Sign(cause, TEAM.name, TEAM.kind)
+            is_doubted = cause == 'team_stopped' and bool(unheard)
+            detail = f'nothing is heard of {unheard}, which may still move' * is_doubted
+            yield _Sign(cause, TEAM.name, TEAM.kind, detail=detail, is_doubted=is_doubted)
 
 
 def _stated(alerts: Iterable[Alert], members: Container[RobotId]) -> Iterator[tuple[str, RobotId]]:
@@ -216,6 +220,9 @@ def _stated(alerts: Iterable[Alert], members: Container[RobotId]) -> Iterator[tu
         yield from ((causes[one], alert.subject) for one in own if one in causes)
         if alert.code == 'robot_down' and not alert.remedies:  # Only a repair has no button.
             yield 'unfit', alert.subject
+        # A stuck robot's alert changes its code when others begin to wait for it.
+        if alert.code == 'floor_blocked' and any('task_id' in x.arguments for x in alert.remedies):
+            yield 'robot_stuck', alert.subject
 
 
 def _barriers(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:

@@ -67,8 +67,8 @@ STATES = {
     'needs_help': IncidentKind('{name} asks for help', 'high', 'Answer it with `muster assist`'),
 }
 """Each is an incident once an alert follows from it."""
-AT_ONCE = ('fallen',)
-"""These states need no alert."""
+AT_ONCE = ('fallen', 'team_stopped')
+"""These states need no alert, so that they are one incident for as long as they last."""
 
 KINDS = {
     **STATES,
@@ -205,7 +205,7 @@ INHIBITIONS = (
     ),
     Inhibition(('floor_blocked',), ('robot_stuck', 'obstacle_hidden'), 'place'),
     Inhibition(('floor_blocked', 'robot_down'), ('tasks_blocked', 'evacuation_incomplete')),
-    Inhibition(('robot_stuck',), ('tasks_blocked', 'evacuation_incomplete')),
+    Inhibition(('robot_stuck',), ('floor_blocked', 'tasks_blocked', 'evacuation_incomplete')),
     Inhibition(('team_stopped',), ('tasks_blocked',), 'any'),
 )
 """The first rule that matches counts. A source may itself be the target of another rule."""
