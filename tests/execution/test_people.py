@@ -285,6 +285,17 @@ def test_a_wait_for_a_person_is_not_learned(tmp_path):
         )
 
 
+def test_a_correction_of_team_time_is_not_learned(tmp_path):
+    with team_in(tmp_path, {}) as team:
+        coordinator = team.simulation.robots['r1'].coordinator
+        task = team.client.submit('go_to', ['b'])
+        team.run(3)
+        team.client.perform('set_time', to=team.now + 60)
+        assert team.client.wait(task.id).state is TaskState.DONE
+        team.client.wait(team.client.submit('go_to', ['c']).id)
+        assert [one.seconds < 60 for one in coordinator.learning_memory().records] == [True]
+
+
 def test_people_in_an_area_that_robots_keep_out_of_are_a_mistake(tmp_path):
     area = {'kind': 'keep_out', 'polygon': [[0, 2], [1, 2], [1, 3]], 'people': {'separation_m': 1}}
     with pytest.raises(ConfigurationError, match='slow'):

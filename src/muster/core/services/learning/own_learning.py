@@ -52,6 +52,7 @@ class _Measurement:
     first: RobotReport
     battery: float
     pose: Pose2D
+    time_epoch: int
     gauge_steps: int = 0
     walked_m: float = 0.0
 
@@ -117,7 +118,9 @@ class OwnLearning:
         if (running.task_id, running.attempt) != (event.task_id, event.attempt):
             return
         done.job = None
-        if event.outcome is not Outcome.SUCCEEDED or running.stopping_because:
+        # A correction of team time would pass for part of the task's duration.
+        is_timed = done.time_epoch == self._ledger.time_epoch
+        if event.outcome is not Outcome.SUCCEEDED or running.stopping_because or not is_timed:
             return
         joules = (done.first.battery - done.battery) * self._config.own_motion.battery_j
         is_read = done.first.is_battery_known and done.gauge_steps >= GAUGE_STEPS
@@ -135,9 +138,9 @@ class OwnLearning:
         if running is None:
             self._measurement = None
         elif self._measurement is None or self._measurement.running is not running:
-            job = self._job(running, report)
+            job, epoch = self._job(running, report), self._ledger.time_epoch
             self._measurement = _Measurement(
-                running, job, now.node, report, report.battery, report.pose
+                running, job, now.node, report, report.battery, report.pose, epoch
             )
         if self._measurement is not None and self._is_held(self._measurement):
             self._measurement.job = None

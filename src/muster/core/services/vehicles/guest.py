@@ -404,7 +404,7 @@ class Guest:
         self.activity = f'{leg.kind} {leg.place}'.strip()
         if self.tasks.is_called_back(task, leg):
             return None, True, {'work': replace(work, leg=work.leg + 1)}
-        if not self.tasks.is_cleared(task, leg, now.node):
+        if not self.tasks.is_cleared(task, leg, now):
             may_leave = leg.kind == MEET and work.leg > 0 and may_leave_meeting(self._ledger, task)
             leaves = may_leave and self.driver.courtesy.must_leave(now.work)
             return None, True, {'work': replace(work, leg=work.leg - 1)} if leaves else {}

@@ -29,7 +29,7 @@ from muster.core.missions import CHARGE, DROP, PICK, is_later, is_same_step, tim
 from muster.core.services.vehicles.plans import VehiclePlans
 from muster.core.services.vehicles.types.records import Load, Work
 from muster.core.services.vehicles.types.work import CannotDoError, Leg, is_loaded, names_of
-from muster.core.types import WAITS, Outcome, Pose2D, Progress, RobotId, TaskState
+from muster.core.types import WAITS, Instant, Outcome, Pose2D, Progress, RobotId, TaskState
 
 
 class VehicleTasks:
@@ -158,8 +158,10 @@ class VehicleTasks:
         is_behind = task.progress is not None and is_later(task.progress, progress)
         return is_behind and not may_leave_meeting(self._ledger, task)
 
-    def is_cleared(self, task: Task, leg: Leg, now: float) -> bool:
-        """Record that the vehicle has reached a leg, and return whether it may go ahead."""
+    def is_cleared(self, task: Task, leg: Leg, at: Instant) -> bool:
+        """Record that the vehicle has reached a leg, and return whether it may go ahead. Its wait
+        goes by work time, which no correction of team time moves."""
+        now = at.node
         if not task.spec.steps:
             if task.state is TaskState.AWARDED:
                 self._claim(BeginTask(task.id, task.attempt, self._name, now))
@@ -170,9 +172,9 @@ class VehicleTasks:
             return False
         if not task.progress.is_cleared and leg.kind in WAITS:
             if self._waits is None or self._waits[0] != progress:
-                self._waits = (progress, now)
+                self._waits = (progress, at.work)
             timeout_s = task.spec.steps[leg.step].timeout_s
-            if timeout_s and now - self._waits[1] > timeout_s:
+            if timeout_s and at.work - self._waits[1] > timeout_s:
                 detail = f'step {leg.step + 1}: {timeout_in_words(task.spec.steps[leg.step])}'
                 self.end(task, Outcome.TASK_FAILED, detail, now, may_repeat=False)
         return task.progress.is_cleared
