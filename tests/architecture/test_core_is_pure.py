@@ -148,14 +148,23 @@ def test_the_core_can_be_imported_without_the_rest() -> None:
     assert done.stdout.strip() == '[]'
 
 
+def package_of(parts) -> str:
+    """A service's stored types lie below the ledger. The rest of it is a layer of the coordinator,
+    whose order import-linter checks."""
+    if parts[0] != 'services':
+        return parts[0]
+    return f'types of {parts[1]}' if 'types' in parts[2:3] else 'coordinator'
+
+
 def test_no_package_of_the_core_depends_on_itself_through_others() -> None:
     edges: dict[str, set[str]] = {}
     for path in CORE.rglob('*.py'):
-        package = path.relative_to(CORE).parts[0]
+        package = package_of(path.relative_to(CORE).parts)
         for name in imports(path):
             parts = name.split('.')
-            if parts[:2] == ['muster', 'core'] and len(parts) > 2 and parts[2] != package:
-                edges.setdefault(package, set()).add(parts[2])
+            is_of_core = parts[:2] == ['muster', 'core'] and len(parts) > 2
+            if is_of_core and package_of(parts[2:]) != package:
+                edges.setdefault(package, set()).add(package_of(parts[2:]))
 
     def reaches(start: str, goal: str, seen: frozenset[str] = frozenset()) -> bool:
         return any(

@@ -14,7 +14,7 @@ import re, sys
 from importlib.machinery import SourceFileLoader
 from pathlib import Path
 
-guide = Path('CONTRIBUTING.md').read_text().partition('### Add a request')[2]
+guide = Path('CONTRIBUTING.md').read_text().partition('### Add a request')[2].partition('###')[0]
 kind, row, rule = re.findall(r'```py\n(.*?)```', guide, re.S)
 union = '\nRequest: TypeAlias = ('
 edits = {
