@@ -185,6 +185,8 @@ class JudgedShift(ShiftRun):
             return next(
                 filter(None, (self._recent(x, subject) for x in CLAIMS[incident.cause])), None
             )
+        if incident.cause == 'battery_low':  # No stop, fall or dismissal empties a battery.
+            return self._note(('battery', subject), UNSEEN_S)
         chain = [incident.subject]
         for one in incident.alerts:
             if one.subject == incident.subject:
