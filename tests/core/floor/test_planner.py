@@ -163,6 +163,19 @@ def test_a_robot_gives_way_for_the_team_unless_it_is_urgent_or_has_waited_long(
     assert far.trip.yielded_s - yielded_s == approx(far_s - 120)
 
 
+@pytest.mark.parametrize(('priority', 'crosses_first'), [(100, True), (150, False)])
+def test_a_robot_crosses_before_a_convoy_unless_that_delays_an_urgent_one(priority, crosses_first):
+    plans = Plans()
+    for name, x, urgency in (('first', 6, Urgency()), ('second', 4, Urgency(priority))):
+        plans.add(name, *range(x, x + 13), goals=[x + 12], stay_s=9, urgency=urgency)
+    line = 8 + 1.15j, 8, 8 - 1.15j
+    me = plans.add('me', *line, goals=[line[-1]], stay_s=9, starts=200)
+    routes, me.state.reviews = [plans.route('first'), plans.route('second')], 1
+    improvement.review(plans.planner, me)
+    assert (plans.table.ends(plans.table.plans['me'][-1]) < 104) == crosses_first
+    assert [plans.route('first'), plans.route('second')] == routes
+
+
 def test_no_route_is_planned_and_nobody_makes_room_while_the_kernels_load():
     desk = Desk()
     desk.controller.is_loading = True

@@ -5,7 +5,8 @@
 
 Each attempt is a trial in the timetable. It is kept if it saves the team time, and delays nobody
 beyond a bound. Replanning a few robots in another order is one step of a large neighbourhood
-search (MAPF-LNS, Li et al. 2021).
+search (MAPF-LNS, Li et al. 2021). In another kind of attempt the others keep their routes but are
+taken to be late, so that the robot may pass before them, or reach a place where it can wait.
 
 New plans are kept if they save the team time, and hold up no robot for too long. A closed lane
 changes only the plans that use it.
@@ -13,7 +14,7 @@ changes only the plans that use it.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 import numpy as np
@@ -25,6 +26,7 @@ from muster.core.floor.planning.search import Query
 from muster.core.floor.planning.step_store import slots_of
 from muster.core.floor.steps import Step
 from muster.core.floor.walker import Walker
+from muster.core.types import RobotId
 
 REVIEW_S, REVIEW_CORES = 0.6, 0.013
 """[s] between two looks at one robot's plan at least, and the share of a core that all such looks
@@ -40,8 +42,10 @@ REVIEW_SHARE = 0.15
 """Of the work that a search for a first plan may take."""
 GAIN_S = 0.5
 """[s] by which new plans must be quicker."""
-GROUPS = (1, 0, 2)
-"""In turn, how many of those that a robot waits for are planned again after it."""
+ATTEMPTS = ((1, 0.0), (0, 0.4), (2, 0.0), (0, 0.0))
+"""In turn: how many of those that a robot waits for are planned again after it, and by which share
+of its loss they are all taken to be late."""
+MOST_LATE_S = 15.0
 YIELDS_S = 40.0
 """[s] by which a robot may be delayed for the team's gain, on the way to one set of goals."""
 
@@ -65,11 +69,12 @@ def _improve(planner: Planner, walker: Walker, index: int) -> float:
     loss_s = table.ends(plan[index]) - planner.now - walks_s
     loss_s += _detour_s(planner, walker, plan[table.held(walker.name) : index + 1])
     if walker.state.has_new_routes:
-        _attempt(planner, [walker], 1.0)
+        _attempt(planner, [walker], 1.0, {})
     elif loss_s >= LEAST_LOSS_S:
-        count = GROUPS[walker.state.reviews % len(GROUPS)]
-        group = _holding_up(planner, walker, plan[index])[:count]
-        _attempt(planner, [walker, *group], REVIEW_SHARE)
+        count, share = ATTEMPTS[walker.state.reviews % len(ATTEMPTS)]
+        others = _holding_up(planner, walker, plan[index])
+        late = {one.name: min(share * loss_s, MOST_LATE_S) for one in others if share}
+        _attempt(planner, [walker, *others[:count]], REVIEW_SHARE, late)
         walker.state.reviews += 1
     return loss_s
 
@@ -101,8 +106,11 @@ def _holding_up(planner: Planner, walker: Walker, last: Step) -> list[Walker]:
     ]
 
 
-def _attempt(planner: Planner, group: Sequence[Walker], share: float) -> None:
-    """Plan some robots again, in this order, each as if those after it would make room."""
+def _attempt(
+    planner: Planner, group: Sequence[Walker], share: float, late: Mapping[RobotId, float]
+) -> None:
+    """Plan some robots again, in this order, each as if those after it would make room, and as if
+    the robots in `late` stood for so long [s] first."""
     table, queries = planner.table, []
     for one in group:
         query, goal = planner.query(one), table.plans[one.name][planner.goal_index(one) or 0].b
@@ -112,6 +120,8 @@ def _attempt(planner: Planner, group: Sequence[Walker], share: float) -> None:
     served, ends = _goal_steps(planner)
     before, spare_s = table.all_ends(ends), -GAIN_S
     with table.trial() as trial:
+        if late:
+            table.retime(planner.now, late)
         for one in group[1:]:
             table.replace(one.name, table.held(one.name))
         for number, (one, query) in enumerate(zip(group, queries, strict=True), 1):
@@ -126,10 +136,13 @@ def _attempt(planner: Planner, group: Sequence[Walker], share: float) -> None:
         if len(group) > 1 and table.stranded():
             return
         losses = table.all_ends(ends) - before
-        late = [(served[n], float(losses[n])) for n in np.flatnonzero(losses > 0.0)]
-        is_fair = all(_may_yield(one, loss, planner.now) for one, loss in late)
+        delayed = [(served[n], float(losses[n])) for n in np.flatnonzero(losses > 0.0)]
+        is_fair = all(_may_yield(one, loss, planner.now) for one, loss in delayed)
+        # A late robot also delays those behind it, who may be more urgent.
+        urgent_s = sum(loss for one, loss in delayed if one.rank.outranks(group[0].rank))
+        is_fair &= not late or urgent_s < GAIN_S
         trial.is_kept = is_fair and bool(losses.sum() < -GAIN_S)
-        for one, loss in late if trial.is_kept else ():
+        for one, loss in delayed if trial.is_kept else ():
             one.trip.yielded_s += loss
 
 
