@@ -14,6 +14,7 @@ from muster.core.allocation.account import Account, Offer, encode_account
 from muster.core.allocation.bidder import REFUSALS
 from muster.core.allocation.costs import TERMS, Reason, Term
 from muster.core.coordinator.status.explanation import Explanation, explain
+from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.commands import (
     Award,
     AwardTasks,
@@ -24,7 +25,8 @@ from muster.core.ledger.commands import (
     TradeTasks,
 )
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Outcome, RobotReport, Stop, TaskSpec, TaskState
+from muster.core.types import Outcome, Pose2D, RobotReport, Stop, TaskSpec, TaskState
+from muster.core.waits import WaitKind
 
 from .team import Team, cut_off, team_at_work, with_task
 
@@ -345,3 +347,18 @@ def test_a_critical_task_has_a_backup_as_long_as_somebody_of_its_auction_is_fit(
         assert (robot, told_by(team, team.leader, task_id).how) == (backup, 'backup')
         had.append(robot)
     assert team.task(task_id).backup == '', 'nobody is left'
+
+
+def test_a_robot_says_that_its_task_waits_while_it_makes_way() -> None:
+    team = team_at_work(1)
+    robot = team[team.leader]
+    robot.machine.heed_traffic(FloorGrant(0, 0.0, make_room_at=Pose2D(3.0, 3.0)))
+    team.run(1.0)
+    ((walk, _),) = robot.started
+    team.submit('q1')
+    team.run(1.0)
+    task = team.task(team.reply('q1').task_id)
+    assert task.state is TaskState.AWARDED
+    found = robot.machine.explain(task.id)
+    assert found is not None
+    assert [(one.kind, one.detail) for one in found.waits] == [(WaitKind.QUEUE, walk)]
