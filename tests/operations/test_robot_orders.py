@@ -80,6 +80,13 @@ def test_a_robot_charges_on_order_between_its_tasks_and_only_once(team):
     assert team.pose('r1').x > 5
 
 
+def test_an_order_to_charge_is_refused_without_the_skill(team, tmp_path):
+    given = json.loads((tmp_path / 'team.yaml').read_text()) | {'skills': {'go_to': {}}}
+    (tmp_path / 'other.yaml').write_text(json.dumps(given))
+    with VirtualTeam(tmp_path / 'other.yaml') as other, pytest.raises(RefusedError, match='skill'):
+        other.client.perform('charge_now', robot='r1')
+
+
 def test_a_robot_does_its_orders_as_they_arrived(team):
     team.client.perform('work_in_order', robot='r1')
     orders = [

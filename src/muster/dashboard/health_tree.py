@@ -15,7 +15,7 @@ FAULT = 'FAULT: '
 
 
 def health_tree(robot: str, message: str, values: Mapping[str, str]) -> RenderableType:
-    """The fault tree, with what is wrong standing out.
+    """The fault tree, in which each finding says whether it is a fault, also without colour.
 
     Parameters
     ----------
@@ -28,7 +28,6 @@ def health_tree(robot: str, message: str, values: Mapping[str, str]) -> Renderab
         if above not in branches:
             branches[above] = root.add(above.replace('_', ' '))
         is_fault = found.startswith(FAULT)
-        words = found.removeprefix(FAULT).removeprefix('ok: ')
-        label = Text(f'{name}: {words}', style='bold red' if is_fault else 'dim')
+        label = Text(f'{name}: {found}', style='bold red' if is_fault else 'dim')
         branches[path] = branches[above].add(label)
     return root

@@ -34,6 +34,8 @@ def test_an_ailing_leader_hands_over_before_it_fails(report: RobotReport) -> Non
     told = team[ailing].reports('leader_hands_over')
     assert [one.subject for one in told] == [team.leader]
     assert team[ailing].machine.team_view(team.instant) is None
+    lost = [one.detail for name in team.robots for one in team[name].reports('leader_lost')]
+    assert lost and not any('silent' in one for one in lost)
 
 
 def test_a_sound_leader_leads_on_while_others_fall() -> None:

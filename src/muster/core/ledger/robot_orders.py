@@ -52,7 +52,7 @@ def take_control(request: TakeControl, state: LedgerState, at: float) -> Applied
         reason = f'{robot} works at no task by itself; to move it, submit a `go_to` that names it'
         return reject(state, request.request_id, reason)
     person = person_of(request.request_id)
-    detail = f'stops to be driven by {person}'
+    detail = 'stops, so that a person can drive it'
     return _order(state, request, detail, takeover=state.duty.number + 1, driver=person)
 
 

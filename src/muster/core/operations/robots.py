@@ -29,7 +29,10 @@ def _can_pause(request: types.PauseRobot, team: Team) -> str:
 
 def _can_charge(request: types.ChargeNow, team: Team) -> str:
     if not team.docks:
-        return 'robots cannot charge here: add a place of `kind: dock`, and `motion.charge_w`'
+        return (
+            'robots cannot charge here: that takes a place of `kind: dock`, the skill `charge`, '
+            'and `motion.charge_w`'
+        )
     return _is_member(request, team)
 
 

@@ -50,18 +50,21 @@ class LeaderAlert:
         self._replica = replica
         self._outbox = outbox
         self._lookout = lookout
+        self._term = 0
+        """In which the leader last changed."""
         self._led_at = now
         self._roll_call_due = -math.inf
 
     def changed(self, before: RobotId, after: RobotId) -> None:
         """Report this robot's election, or the loss of its leader."""
         me, term = self._config.me, self._replica.raft.term
+        is_replaced, self._term = term > self._term, term
         if after == me:
             self._outbox.report(
                 'leader_elected', subject=after, detail=f'leads term {term}', data={'term': term}
             )
         elif not after:
-            cause = 'is silent'
+            cause = 'is followed no more: an election has begun' if is_replaced else 'is silent'
             if self._replica.has_left:
                 cause = f'is followed no more: {me} has left the team'
             elif before == me:

@@ -19,6 +19,7 @@ from muster.core.coordinator.requests.intake import reason_to_refuse
 from muster.core.coordinator.requests.job_checks import saved_job_flaws, schedule_flaws
 from muster.core.coordinator.requests.together import Crews, task_that_needs
 from muster.core.ledger.ledger import Ledger
+from muster.core.missions import CHARGE
 from muster.core.operations.table import operation_of
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import (
@@ -62,7 +63,8 @@ class CheckedTeam:
         has_power = any(x.own_motion.charge_w for x in self.configs) or any(
             x.motion.get('charge_w') for robots in self.squads.values() for x in robots.values()
         )
-        return config.docks if has_power or config.motion.charge_w else ()
+        can_charge = CHARGE in config.skills and (has_power or config.motion.charge_w)
+        return config.docks if can_charge else ()
 
     @property
     def squads(self) -> Crews:
