@@ -29,13 +29,14 @@ export function bar(team, open) {
     const number = element('b', {}, '0');
     const node = element('button.figure', { type: 'button' }, number, text);
     node.addEventListener('click', () => open(view, kind));
-    return { node, number };
+    return { node, number, text };
   }
 
   /** @param {keyof typeof figures} name @param {number} count @param {string} [colour] when not 0 */
   function set(name, count, colour = '') {
-    const { node, number } = figures[name];
+    const { node, number, text } = figures[name];
     say(number, count);
+    number.nextSibling?.replaceWith(count === 1 ? text.replace(/s$/, '') : text);
     node.classList.toggle('bad', colour === 'bad' && count > 0);
     node.classList.toggle('warn', colour === 'warn' && count > 0);
   }
