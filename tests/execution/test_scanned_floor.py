@@ -9,11 +9,15 @@ import numpy as np
 import pytest
 from scipy.spatial.transform import Rotation
 
+from muster.core.floor.people import PeopleConfig
+from muster.core.people_reading import SeenPerson
+from muster.execution.people.memory import KEEP_S
 from muster.execution.senses.ranges import RangeInputs, RangeSettings
 from muster.execution.senses.scans import Scan
 
 from .test_seen_floor import Camera, among
 
+FIELD = PeopleConfig(field_m=1.0)
 BEAMS = 360
 FREE = np.full(BEAMS, math.inf)
 
@@ -95,3 +99,59 @@ def test_a_scan_shows_whether_somebody_behind_a_load_has_left(ranges, is_kept):
     camera.far_m, scanner.ranges = 0.4, ranges
     robot.walked(2)
     assert bool(robot.view.remembered) == is_kept
+
+
+def watching(edition=2, people=FIELD):
+    """A robot that stands, and whose camera shows nobody."""
+    robot = among(edition=edition, people=people)
+    robot.is_stuck = True
+    Camera(robot, far_m=0.4)
+    scanner = Scanner(robot)
+    robot.walked(1)
+    return robot, scanner
+
+
+def walk_across(robot, scanner, width_deg=10):
+    """Something passes 2 m from the robot, and stands straight ahead of it."""
+    for degrees in range(-48, 1, 4):
+        scanner.ranges = ending(2.0, degrees - width_deg // 2, degrees + width_deg // 2)
+        robot.walked()
+
+
+def test_what_walks_in_a_scan_is_a_person_until_it_has_stood_for_long():
+    robot, scanner = watching()
+    walk_across(robot, scanner)
+    robot.walked(KEEP_S - 2)
+    (person,) = robot.view.people.poses
+    assert (person.x, person.y) == pytest.approx((2.15, 0), abs=0.1)
+    robot.walked(5)
+    assert not robot.view.people.poses
+
+
+@pytest.mark.parametrize(
+    ('settings', 'width_deg'),
+    [({}, 40), ({'edition': 1}, 10), ({'people': PeopleConfig(separation_m=1.0)}, 10)],
+    ids=['too wide', 'edition 1', 'separation'],
+)
+def test_other_things_and_teams_have_no_such_people(settings, width_deg):
+    robot, scanner = watching(**settings)
+    walk_across(robot, scanner, width_deg)
+    assert not robot.view.people.poses
+
+
+def test_a_thing_that_only_comes_into_view_is_no_person():
+    robot, scanner = watching()
+    scanner.ranges = ending(1.0, -40, 40)
+    robot.walked(2)
+    scanner.ranges = ending(2.0, -5, 5)
+    robot.walked(1)
+    assert not robot.view.people.poses
+
+
+def test_a_scan_places_somebody_whose_feet_are_hidden():
+    robot = among()
+    robot.is_stuck = True
+    Camera(robot).fields = {'people': (SeenPerson(0.3 + 0j, 3 + 0j),)}
+    Scanner(robot, ending(1.8, -5, 5))
+    robot.walked(1)
+    assert 1.4 < min(one.x for one in robot.view.people.poses) < 1.8

@@ -131,6 +131,19 @@ def test_a_loaded_robot_stops_before_somebody_whom_only_its_scanner_shows(tmp_pa
         assert min(gaps) > 0.55
 
 
+@pytest.mark.parametrize('ahead_m', [1.8, 2.2, 2.6])
+def test_a_loaded_robot_lets_somebody_cross_whom_only_its_scanner_shows(tmp_path, ahead_m):
+    with with_tote(tmp_path, scanner=True) as team:
+        pick_up(team)
+        team.run_until(lambda: team.pose('r1').x > 3)
+        x, gaps = team.pose('r1').x + ahead_m, []
+        for step in range(50):
+            team.place_person('ann', ann := (x, step / 10 - 2.5))
+            team.run(0.1)
+            gaps.append(math.dist(ann, (team.pose('r1').x, team.pose('r1').y)))
+        assert min(gaps) > 0.55
+
+
 def test_a_scanner_does_not_excuse_a_turned_camera(tmp_path):
     with with_tote(tmp_path, scanner=True) as team:
         set_out(team)

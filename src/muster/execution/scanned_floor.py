@@ -60,6 +60,7 @@ class ScannedFloor:
     """Where beams have ended on something other than the body and its load."""
     watches_way: bool = False
     """It measures straight ahead of the body, where neither that nor its load is in the way."""
+    taken_at: float = 0.0
 
     def shows(self, points: Points) -> Mask:
         """Return which places lie between two beams that both reach beyond them."""
@@ -71,11 +72,12 @@ class ScannedFloor:
         is_shown = self.shows(np.array([at])).all()
         return bool(is_shown and not (np.abs(self.returns - at) < CLEAR_M).any())
 
-    def seen_from(self, robot: Pose2D) -> ScannedFloor:
-        """Convert it from the frame of a robot to the map."""
+    def seen_from(self, robot: Pose2D, taken_at: float) -> ScannedFloor:
+        """Convert it to the map from the frame of a robot, as that stood at the scan's time."""
         origin, turn = complex(robot.x, robot.y), cmath.rect(1.0, robot.yaw)
         eye, returns = origin + turn * self.eye, origin + turn * self.returns
-        return replace(self, eye=eye, first_rad=self.first_rad + robot.yaw, returns=returns)
+        first_rad = self.first_rad + robot.yaw
+        return replace(self, eye=eye, first_rad=first_rad, returns=returns, taken_at=taken_at)
 
     def _reach_m(self, points: Points) -> NDArray[np.float64]:
         count, step_rad = len(self.free_m), abs(self.step_rad)

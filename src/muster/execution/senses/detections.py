@@ -12,7 +12,7 @@ So is each driver on a topic, where its identity is known. One of `people` has t
 team file states.
 
 A laser scan adds to the floor that cameras have shown, and stands in for them while a load hides
-the way.
+the way. Whatever walks in it counts among their people.
 """
 
 from __future__ import annotations
@@ -43,6 +43,7 @@ from muster.execution.senses.inputs import (
 from muster.execution.senses.limited_source import LimitedSource, sector
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.senders import Senders
+from muster.execution.senses.walkers import Walkers
 from muster.execution.skills import CAMERA, SensedPeople, Sight
 
 WATCHED = (NEIGHBOURS, PEOPLE, OBJECTS, IS_HOLDING, CAMERA)
@@ -97,6 +98,9 @@ class Detections:
         """Since when the body has stood because no camera shows floor ahead."""
         self._scanned: ScannedFloor | None = None
         self._is_loaded = False
+        self._walkers = Walkers()
+        self._walking: tuple[Pose2D, ...] = ()
+        """Where those were at the time of the newest picture, so all people have one age."""
 
     def require(self, inputs: Collection[str]) -> None:
         """Take the silence of these inputs for a failure."""
@@ -140,6 +144,17 @@ class Detections:
     def take_scan(self, scanned: ScannedFloor | None, is_loaded: bool) -> None:
         """Take the floor that a laser scanner shows now, and whether the hands hold a load."""
         self._scanned, self._is_loaded = scanned, is_loaded
+        self._walkers.hear(scanned if self._heeds_walkers else None, self._around.walls)
+
+    @property
+    def _heeds_walkers(self) -> bool:
+        """They include teammates, from whom a separation would leave no room to work."""
+        return (
+            bool(self._cameras)
+            and self._tells_people
+            and not (self.watches[PEOPLE].is_expected or self._around.people.separation_m)
+            and WALKS_WHERE_SEEN.applies_in(self._setup.edition())
+        )
 
     def forget(self) -> None:
         """Drop the seen floor and the remembered people, as when an operator has looked."""
@@ -244,6 +259,11 @@ class Detections:
             reading = dataclasses.replace(reading, people=nearer)
         others = self._bodies.get(NEIGHBOURS, ())
         camera.hear(reading, robot, now - watch.age_s, self._around, others, self._scanned)
+        walkers = self._walkers.places(now - watch.age_s)
+        walking = (Pose2D(at.real, at.imag, 0.0, robot.level) for at in walkers)
+        self._walking = tuple(
+            at for at in walking if all(separation(at, x) > 2 * SAME_BODY_M for x in others)
+        )
         self._bodies[
             name
         ] = ()  # It was heard. Where its people are depends on where the robot is.
@@ -345,7 +365,9 @@ class Detections:
 
     def _people_of(self, name: str) -> tuple[Pose2D, ...]:
         if name in self._cameras:
-            return self._cameras[name].poses(self._odometry.pose)
+            return _without_doubles(
+                (self._walking, self._cameras[name].poses(self._odometry.pose))
+            )
         if self._driver is not None:
             return self._bodies[name] + self._driver.poses(self._odometry.pose, with_seen=False)
         return self._bodies[name]

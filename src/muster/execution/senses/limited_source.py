@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from muster.core.floor.sight import SEEN_S, inside
+from muster.core.floor.sight import SEEN_S, STEP_M, inside
 from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.segments import Points
 from muster.core.types import Pose2D, separation
@@ -87,6 +87,8 @@ class LimitedSource:
             SeenPerson(origin + turn * x.at, origin + turn * x.farthest if x.farthest else None)
             for x in reading.people
         ]
+        if scanned is not None:
+            people = [_beyond_clear_floor(one, scanned) for one in people]
         self._memory.update(people, view, origin, scanned)
         if not reading.is_delay_unknown:
             self._keep(view)
@@ -137,6 +139,17 @@ class LimitedSource:
             unseen_s, answers_s = now - one.seen_at, max(max_age_s, ANSWERS_S)
             at = one.nearest_from(complex(robot.x, robot.y))
             yield Remembered(at, unseen_s, self._bearing, answers_s, one.is_hidden, one.stands)
+
+
+def _beyond_clear_floor(person: SeenPerson, scanned: ScannedFloor) -> SeenPerson:
+    """Shorten a bound by the floor that a scan shows clear. That of somebody whose feet a load
+    hides begins right before the lens."""
+    if person.farthest is None:
+        return person
+    count = math.ceil(abs(person.farthest - person.at) / STEP_M) + 1
+    places = np.linspace(person.at, person.farthest, count).tolist()
+    at = next((one for one in places if not scanned.is_clear(one)), person.farthest)
+    return SeenPerson(at, person.farthest)
 
 
 def _span(rays: Points) -> tuple[float, float]:

@@ -197,7 +197,9 @@ class RangeInputs:
             beams = reading.beams._replace(far_m=min(reading.beams.far_m, REACH_M))
             own = flat(seen[is_in_reach & ~counts])
             floor = scanned_floor(beams, reading.mount, flat(seen[counts]), own)
-            sensor.floor = floor and floor.seen_from(self._odometry.pose_before(late_s))
+            sensor.floor = floor and floor.seen_from(
+                self._odometry.pose_before(late_s), now - late_s
+            )
 
     def _take(self, sensor: RangeSensor, seen: Cloud, is_near: Mask, is_covered: Mask) -> Mask:
         """Keep the points that are neither the body nor its load, and return which those are."""
