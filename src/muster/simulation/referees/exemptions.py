@@ -61,6 +61,6 @@ class Exemption(enum.Enum):
     PERSON_TOO_FAST = 'I22: a person was faster than the team file states (encounters)'
     SEPARATION_BEGAN = 'I22: the separation of an area had only just begun to apply (encounters)'
 
-    POSE_UNKNOWN = 'I23: a robot walked while its odometry had a fault (looks)'
+    POSE_UNKNOWN = 'I23: a robot walked with faulty odometry, or had just been carried (looks)'
 
     UNSENSED_CHANGE = 'I24: nobody could yet have sensed a change of a load or a station (changes)'

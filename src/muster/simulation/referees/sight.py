@@ -17,12 +17,13 @@ from muster.core.editions import WALKS_WHERE_SEEN
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M
 from muster.core.floor.sight import SEEN_S
-from muster.core.types import Pose2D
+from muster.core.types import Pose2D, RobotId, separation
 from muster.execution.senses.inputs import ODOMETRY
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.referees.checker import Checker, Report, Run, bodies_of
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.people import STILL_SPEED
+from muster.simulation.referees.rules import JUMP_M
 
 PERIOD_S = 0.2
 STEP_S = 0.4
@@ -47,17 +48,24 @@ class SightChecker(Checker):
         self.judged = 0
         """How often it has judged a body that walked."""
         self._judged = judged_bodies(run)
+        self._poses = {body.robot: body.pose for body in self._judged}
+        self._carried_in: dict[RobotId, object] = {}
+        """The step that was in force when each body was last carried off."""
         if self._judged:
             run.agenda.after(PERIOD_S, self._check)
 
     def _check(self) -> None:
         self._run.agenda.after(PERIOD_S, self._check)
         for body in self._judged:
+            if separation(self._poses[body.robot], body.pose) > JUMP_M:
+                self._carried_in[body.robot] = body.last
+            self._poses[body.robot] = body.pose
             command, true = body.last.command, body.legs.velocity
             speed = min(math.hypot(command.vx, command.vy), math.hypot(true.vx, true.vy))
             if speed <= CREEP_SPEED + STILL_SPEED or not body.is_commanded_to_walk():
                 continue
-            if not body.inputs[ODOMETRY].faults:
+            is_carried = self._carried_in.get(body.robot) is body.last
+            if not (body.inputs[ODOMETRY].faults or is_carried):
                 self._judge(body, speed)
             elif (crowd := self._run.traffic.crowd) is not None:
                 crowd.exemptions[Exemption.POSE_UNKNOWN] += 1
