@@ -111,7 +111,8 @@ class Causes:
                 stops = poses_of(body.work.spec.stops, body) if body.work else ()
                 here, route = truth.tracks[robot].pose, roadmap_of(truth.world).route
                 ways = self._route_of(robot), *([here, *route(here, x), x] for x in stops)
-                return only_if(any(map(truth.has_person_held_up, ways)), PERSON)
+                is_true = any(map(truth.has_person_held_up, ways))
+                return only_if(is_true, PERSON) or truth.taken_for_people(robot)
             case WaitKind.EVACUATION_PLACE:
                 return self._lack_of_refuge(robot, wait.detail)
             case WaitKind.LEADER:

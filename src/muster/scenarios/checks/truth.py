@@ -19,6 +19,7 @@ from muster.core.floor.geometry import to_line
 from muster.core.ledger.task import Task
 from muster.core.stations import OUT_OF_SERVICE
 from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, StepStatus, TaskId, separation
+from muster.execution.people.memory import KEEP_S
 from muster.execution.skills import SkillStep
 from muster.scenarios.checks.orders import Orders, lane_name
 from muster.scenarios.checks.track import Track
@@ -27,6 +28,7 @@ from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.referees.checker import is_on_the_spot
 from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.referees.people import HOLDS_UP_M
 from muster.simulation.referees.rules import is_in_force
 
 PERIOD_S = 1.0
@@ -206,6 +208,20 @@ class Truth:
     def has_person_held_up(self, route: Sequence[Pose2D]) -> bool:
         """Whether somebody has lately been in the way of a team that tells people from things."""
         return self.run.checks.people.holds_up(route, set().union(*self.people))
+
+    def taken_for_people(self, name: RobotId) -> set[RobotId]:
+        """The teammates that have lately walked near a robot whose scanner cannot tell them from
+        people."""
+        body = self.bodies[name]
+        if body.sensors.camera is None or not body.has_scanner:
+            return set()
+        return {
+            other
+            for other, track in self.tracks.items()
+            if other != name
+            and self.now - track.moved_at <= KEEP_S + STALE_S
+            and separation(track.pose, body.pose) < HOLDS_UP_M
+        }
 
     def _near(
         self, seen: dict[Pose2D, float], pose: Pose2D, metres: float, within_s: float
