@@ -51,6 +51,12 @@ def test_a_true_double_execution_is_caught(end, admitted, received, moving):
     assert not holds(handed_over(end, admitted), received, moving)
 
 
+@pytest.mark.parametrize(('robot', 'is_single'), [('a', True), ('b', False)])
+def test_only_one_process_may_stamp_a_step_before_the_end_of_the_last(robot, is_single):
+    story = Story().began(20, 't', 'a').event(30, 'execution_ended', 'a', task_id='t', attempt=1)
+    assert check_single_execution(story.began(29.99, 't', robot).history).holds == is_single
+
+
 def test_the_commands_of_the_next_task_do_not_count():
     assert holds(handed_over(29, 29).began(29.1, 'next', 'a'), AWAKE, [(20, 50)])
 

@@ -63,6 +63,7 @@ class SingleExecution:
     def begin(self, new: Execution, is_coalition: bool) -> list[Offence]:
         """Return an offence for each other execution of the task that lasts into this one."""
         others = [one for one in self.under_way.get(new.task_id, ()) if one.end > new.begin]
+        others = [one for one in others if not _has_ended_before(one, new)]
         self.under_way[new.task_id] = [*others, new]
         return [_overlap(one, new) for one in others if not _are_partners(one, new, is_coalition)]
 
@@ -70,6 +71,15 @@ class SingleExecution:
         """Close an execution whose end was not known when it began."""
         if others := [one for one in self.under_way.pop(task_id, ()) if one.robot != robot]:
             self.under_way[task_id] = others
+
+
+def _has_ended_before(one: Execution, new: Execution) -> bool:
+    """One process numbers its events in their order, although their stamps may step back."""
+    end, start = one.closed_by, new.opened_by
+    if end is None or start is None or one.end > end.at:
+        return False
+    is_same = (end.robot, end.incarnation) == (start.robot, start.incarnation)
+    return is_same and end.sequence < start.sequence
 
 
 def executions(history: History, command_timeout_s: float) -> list[Execution]:
