@@ -195,7 +195,9 @@ def run(domain, tmp_path):
     return run_program
 
 
-@pytest.mark.parametrize('program', [*(one.id for one in SHORT_RUNS), 'perception', 'arrivals'])
+@pytest.mark.parametrize(
+    'program', [*(one.id for one in SHORT_RUNS), 'perception', 'arrivals', 'store']
+)
 def test_a_benchmark_starts(program):
     command = [sys.executable, ROOT / 'bench' / f'{program}.py', '--help']
     finished = forking.run(command, capture_output=True, text=True)
