@@ -75,6 +75,16 @@ def test_a_body_can_stop_outside_the_field_of_somebody_who_strays_from_their_cou
         assert offset.real < 0.0 or abs(offset) - 0.2 * (age_s + seconds) > 1.0
 
 
+@pytest.mark.parametrize('velocity', [0j, -0.8 + 0.3j])
+@pytest.mark.parametrize(('degrees', 'leaves'), [(100, False), (115, False), (135, True)])
+def test_within_the_field_a_body_walks_only_clearly_away(velocity, degrees, leaves):
+    """A body that sets off at a slant can be 30 degrees off the direction of its command."""
+    at = cmath.rect(0.6, math.radians(degrees))
+    walk, person = Walk(0j, -0.25, 1, 0.6), Track(at, velocity, at, 0.0)
+    speed = speed_near_people(walk, [person], 0.0, FloorConfig(), PeopleConfig(**FIELD))
+    assert min(speed, 0.6) == (0.6 if leaves else 0.0 if velocity else CREEP_SPEED)
+
+
 def test_a_robot_creeps_up_to_somebody_beside_its_stop(tmp_path):
     with team_in(tmp_path, FIELD) as team:
         team.place_person('ann', (5.85, 0))

@@ -24,6 +24,9 @@ BEHIND_CORNER_M = 0.2
 """[m] behind a corner at which the centre of a hidden person is at least."""
 ABEAM = 0.1
 """The cosine by which a person must be behind a body until it counts as walking away."""
+LEAVING = 0.5
+"""The same within the field, for a command with a part to the side. A body gathers speed along
+each axis apart, and so could approach somebody whom that command just leaves."""
 SAMPLE_M = 0.4
 """[m] between the points of a walk at which its speed is looked at."""
 
@@ -44,6 +47,12 @@ class Walk:
         """Return the cosine of the angle between the motion and the direction of a point."""
         offset = (point - self.at) / self.heading
         return offset.real / abs(offset) if offset else 1.0
+
+    def lingers_near(self, point: complex, near_m: float) -> bool:
+        """Return whether the body is so near to a point, and does not clearly move away."""
+        sideways = abs((self.heading * complex(math.cos(self.yaw), -math.sin(self.yaw))).imag)
+        margin = min(ABEAM + 2 * sideways, LEAVING)
+        return abs(point - self.at) < near_m and self.towards(point) > -margin
 
     def sees(self, direction: complex, config: PeopleConfig) -> bool:
         """Return whether a direction is within the body's field of view."""
@@ -67,6 +76,7 @@ def speed_past(
     if config.field_m:
         near_m = config.field_m + body.pose_error_m
         speed = max(walk.speed_before(person, near_m, age_s, body), CREEP_SPEED)
+        speed = CREEP_SPEED if walk.lingers_near(person, near_m) else speed
     if config.separation_m:
         spare_m, towards = abs(person - walk.at) - config.separation_m, walk.towards(person)
         apart = separating_speed(spare_m, towards, age_s, body, config.speed)

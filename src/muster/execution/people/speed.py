@@ -118,6 +118,8 @@ def _speed_outside_field(
     """Return the speed from which a body stands before it would be walking towards somebody within
     its field, whether they walk on, stray from their course or stop."""
     near_m = field_m + body.pose_error_m + person.scatter_m
+    if walk.lingers_near(person.at + person.velocity * age_s, near_m):
+        return 0.0
     start = (person.at - walk.at + person.velocity * age_s) / walk.heading
     velocity, most = (
         person.velocity / walk.heading,
