@@ -203,7 +203,7 @@ def summarise(history: History) -> RunSummary:
         history, Verdict, OFFLINE_MOTION_JUDGED, DELIVERIES_JUDGED, ENCOUNTERS_JUDGED
     )
     cameras = _decoded(history, CameraWalk, CAMERA_JUDGED)
-    by_camera = ' Those with a camera ladder for people sensed them only by that.'
+    by_camera = ' Those with a camera ladder for people recognised them only by that.'
     summary = RunSummary(
         facts=facts,
         lasted_s=end - start,
