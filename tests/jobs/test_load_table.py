@@ -18,7 +18,7 @@ from muster.core.ledger.loads import retention
 from muster.core.ledger.loads.transfers import steps_aboard
 from muster.core.services.vehicles.types.records import Load, VehicleRecord
 from muster.core.step_checks import load_warnings, rule_flaws, transfer_notes
-from muster.core.types import FindLoad, RemoveLoad, TaskSpec, TaskState
+from muster.core.types import FindLoad, Progress, RemoveLoad, TaskSpec, TaskState
 from muster.core.waits import WaitKind
 
 DELIVERY = (
@@ -336,3 +336,17 @@ def test_missions_that_would_move_the_wrong_loads_are_named():
         assert [one.partition(':')[0] for one in load_warnings(steps)] == flawed
     wrong = command('x', transfer='to_robot'), step('pick', 'a', into='box', transfer='up')
     assert len(list(rule_flaws(wrong))) == 3
+
+
+@pytest.mark.parametrize('taken', ['a', 'c'])
+def test_a_pick_whose_end_overtakes_its_report_is_counted_once(taken):
+    line = Line(source={'capacity': 3, 'is_reported': True}, rack={})
+    line.shows('source', 'a', 'b', 'c')
+    task_id = line.submit(step('pick', 'source'), step('drop', 'rack'))
+    while line.ledger.tasks[task_id].state is not TaskState.EXECUTING:
+        assert line.advance(task_id)
+    line.apply(c.NoteStep(task_id, 1, 'r', Progress(step=1, attempt=1, robot='r')))
+    assert line.ledger.stations['source'].available == 2
+    line.note(task_id, taken, 'picked', 'source')
+    assert line.ledger.stations['source'].available == 2
+    assert taken not in line.ledger.stations['source'].loads

@@ -191,10 +191,16 @@ def _has_counted_another(state: LedgerState, task: Task, visit: Visit, row: Load
 
 def _book(state: LedgerState, name: str, action: Action, row: LoadRow) -> None:
     visit = _note_counted(state, name, action, row)
-    if visit is not None and visit.is_sensed and not visit.is_over:
+    if visit is not None and ((visit.is_sensed and not visit.is_over) or _awaits_name(visit, row)):
         _list(state, name, row.name, has_arrived=action == 'put')
     else:
         change_stock(state, name, 1 if action == 'put' else -1, row.name)
+
+
+def _awaits_name(visit: Visit, row: LoadRow) -> bool:
+    """The end of a pick has overtaken this report of it, and has counted some load already."""
+    is_unknown = visit.action == 'take' and visit.is_over and visit.is_counted and not visit.loads
+    return is_unknown and visit.step == row.report.step and not row.name.startswith(UNNAMED)
 
 
 def _list(state: LedgerState, name: str, load: str, has_arrived: bool) -> None:
@@ -213,7 +219,8 @@ def _note_counted(state: LedgerState, name: str, action: Action, row: LoadRow) -
             if action == 'take' and task_id == row.task_id and visit.step > row.report.step:
                 continue  # An earlier attempt has begun that later pick.
             if (visit.station, visit.action) == (name, action) and is_its_load and is_begun:
-                visits[position] = replace(visit, is_counted=True)
+                loads = (row.name,) if _awaits_name(visit, row) else visit.loads
+                visits[position] = replace(visit, is_counted=True, loads=loads)
                 jobs[task_id] = replace(jobs[task_id], visits=tuple(visits))
                 return visit
     return None
