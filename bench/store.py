@@ -19,6 +19,7 @@ from pathlib import Path
 import yaml
 from harness import Report, exit_status, parser, publish
 
+from muster.invariants.record import ALERT_RAISED, RUN_READY
 from muster.runtime.files.share import find_config
 
 TOTES, QUICK_TOTES = 9, 2
@@ -65,13 +66,13 @@ def play(totes: int, has_people: bool, seed: int, runs: Path) -> tuple[dict[str,
         raise SystemExit('muster demo has not run')
     summary = json.loads(finished.stdout)
     lines = (Path(summary['folder']) / 'events.jsonl').read_text(encoding='utf-8').splitlines()
-    kinds = Counter(json.loads(one)['kind'] for one in lines)
+    kinds = [json.loads(one)['kind'] for one in lines]
     states = Counter(one['state'] for one in summary['tasks'])
     figures = {
         'totes_an_hour': 3600.0 * states['DONE'] / summary['lasted_s'],
         'totes': states['DONE'],
         'failed_tasks': states['FAILED'],
-        'alerts': kinds['alert_raised'],
+        'alerts': kinds[kinds.index(RUN_READY) :].count(ALERT_RAISED),
         'falls': sum(one['falls'] for one in summary['cameras']),
     }
     if has_people:
