@@ -187,6 +187,8 @@ class JudgedShift(ShiftRun):
             )
         if incident.cause == 'battery_low':  # No stop, fall or dismissal empties a battery.
             return self._note(('battery', subject), UNSEEN_S)
+        if incident.cause == 'unfit' and (defect := self._recent('defective', subject)):
+            return defect  # It may also have been cut off lately, which makes nobody unfit.
         chain = [incident.subject]
         for one in incident.alerts:
             if one.subject == incident.subject:
