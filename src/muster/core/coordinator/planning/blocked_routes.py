@@ -82,7 +82,10 @@ def lasting_areas(task: Task, config: CoordinatorConfig, ledger: Ledger) -> list
     permanent = config.roadmap.rules.local.permanent
     rules = InForce(permanent, body_of(config).apart_m / 2)
     roadmap = config.roadmap.under(RouteConditions(ledger.closed_lanes, rules=rules))
-    poses = [at for at in map(roadmap.pose_of, stops_ahead(task.spec, task)) if at is not None]
+    stops, cargo = stops_ahead(task.spec, task), task.cargo
+    if task.state is TaskState.PENDING and cargo is not None and cargo.at is not None:
+        stops = (cargo.source, *stops)  # Robots bid by the first stop, wherever the load lies.
+    poses = [at for at in map(roadmap.pose_of, stops) if at is not None]
     docks = [roadmap.places[name] for name in config.docks]
     ways = ((start, *poses) for start in _starts(task, config, ledger) or poses[:1])
     onward = ((*poses[-1:], dock) for dock in docks)

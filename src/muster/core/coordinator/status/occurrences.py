@@ -14,6 +14,7 @@ from muster.core.ledger.jobs.claims import ClaimTable
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.schedules import SCHEDULE
 from muster.core.ledger.state import ScheduleEntry
+from muster.core.loads import LoadEvent
 from muster.core.stations import members_of, visits_of
 from muster.core.types import ScheduleStatus
 
@@ -62,8 +63,21 @@ def _due_standing_orders(ledger: Ledger, at: float) -> Iterator[FireSchedule]:
         configs, table = ledger.station_configs(), ClaimTable(ledger)
         visits = (one for one in visits_of(order.spec, configs) if one.wanted == order.whenever)
         move = next((one for one in visits if one.action != 'use'), None)
-        if move and not all(table.obstacle('', x, move) for x in members_of(move.wanted, configs)):
+        settled = (x for x in members_of(order.whenever, configs) if not _is_put_back(ledger, x))
+        if move and not all(table.obstacle('', name, move) for name in settled):
             yield FireSchedule(name, entry.after, max(at, entry.after + 0.001), 0.0, at)
+
+
+def _is_put_back(ledger: Ledger, station: str) -> bool:
+    """Whether an attempt that is still ending has left its load there. The station counts that
+    load at once, but its task claims it again only when it has been given back."""
+    return any(
+        (row.holder, row.report.event) == (station, LoadEvent.LEFT)
+        and (task := ledger.tasks.get(row.task_id)) is not None
+        and task.is_held
+        and task.includes(row.report.attempt)
+        for row in ledger.loads.under_way.values()
+    )
 
 
 def _has_enough_tasks(ledger: Ledger, entry: ScheduleEntry) -> bool:
