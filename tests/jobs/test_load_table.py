@@ -18,7 +18,7 @@ from muster.core.ledger.loads import retention
 from muster.core.ledger.loads.transfers import steps_aboard
 from muster.core.services.vehicles.types.records import Load, VehicleRecord
 from muster.core.step_checks import load_warnings, rule_flaws, transfer_notes
-from muster.core.types import FindLoad, Progress, RemoveLoad, TaskSpec, TaskState
+from muster.core.types import FindLoad, Outcome, Progress, RemoveLoad, TaskSpec, TaskState
 from muster.core.waits import WaitKind
 
 DELIVERY = (
@@ -346,6 +346,20 @@ def test_a_pick_whose_end_overtakes_its_report_is_counted_once(taken):
     while line.ledger.tasks[task_id].state is not TaskState.EXECUTING:
         assert line.advance(task_id)
     line.apply(c.NoteStep(task_id, 1, 'r', Progress(step=1, attempt=1, robot='r')))
+    assert line.ledger.stations['source'].available == 2
+    line.note(task_id, taken, 'picked', 'source')
+    assert line.ledger.stations['source'].available == 2
+    assert taken not in line.ledger.stations['source'].loads
+
+
+@pytest.mark.parametrize('taken', ['a', 'c'])
+def test_a_pick_whose_report_comes_after_its_whole_task_is_counted_once(taken):
+    line = Line(source={'capacity': 3, 'is_reported': True})
+    line.shows('source', 'a', 'b', 'c')
+    task_id = line.submit(step('pick', 'source'))
+    while line.ledger.tasks[task_id].state is not TaskState.EXECUTING:
+        assert line.advance(task_id)
+    line.apply(c.EndTask(task_id, 1, 'r', Outcome.SUCCEEDED, '', next(line.clock)))
     assert line.ledger.stations['source'].available == 2
     line.note(task_id, taken, 'picked', 'source')
     assert line.ledger.stations['source'].available == 2

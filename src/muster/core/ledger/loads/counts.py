@@ -141,13 +141,22 @@ def _count_departure(
     is_taken = after is not None and after.location in (Location.ROBOT, Location.VEHICLE)
     # Such a station has said already that it holds fewer loads than the table has there.
     is_known = station.available + station.surplus <= state.loads.count_at(name)
-    if is_taken or not is_known:
+    is_counted = after is not None and is_taken and _is_of_done_task(state, after)
+    if (is_taken or not is_known) and not is_counted:
         _book(state, name, 'take', after or before)
     else:
         _list(state, name, before.name, has_arrived=False)
     if has_unknown(state, name) and not station.config.is_reported:
         # A listed load says nothing about those that robots have missed here.
         state.stations[name] = replace(state.stations[name], misses=station.misses)
+
+
+def _is_of_done_task(state: LedgerState, row: LoadRow) -> bool:
+    """The end of a task has overtaken this report of its pick, and has counted some load."""
+    is_done = state.state_of(row.task_id) is TaskState.DONE
+    return (
+        is_done and row.report.event == LoadEvent.PICKED and row.task_id not in state.job_records
+    )
 
 
 def _source_of(before: LoadRow | None, after: LoadRow) -> str:
