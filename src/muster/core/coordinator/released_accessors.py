@@ -1,9 +1,9 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Keeps the members by which programs of earlier releases ask a coordinator about its services.
+"""Keeps the members by which programs of earlier releases ask a coordinator about its parts.
 
-New code finds the service itself, with `muster.core.services.interface.find`.
+New code asks `Coordinator.floor`, or finds a service with `muster.core.services.interface.find`.
 """
 
 from __future__ import annotations
@@ -11,6 +11,9 @@ from __future__ import annotations
 from operator import attrgetter
 from typing import Any
 
+from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.execution.floor_liaison import FloorLiaison
+from muster.core.ledger.task import Task
 from muster.core.services.interface import Services
 from muster.core.types import Instant
 
@@ -19,6 +22,17 @@ class ReleasedAccessors:
     """A base of `Coordinator`. The answer of a service that does not run is None."""
 
     services: Services
+    floor: FloorLiaison
+    time: TeamTime
+
+    attempt = property(attrgetter('floor.attempt'))
+    awaits_turn = property(attrgetter('floor.awaits_turn'))
+    can_make_room = property(attrgetter('floor.can_make_room'))
+    evacuee = property(attrgetter('floor.evacuee'))
+    is_making_room = property(attrgetter('floor.is_making_room'))
+    restarts = property(attrgetter('floor.restarts'))
+    urgency = property(attrgetter('floor.urgency'))
+    with_progress = property(attrgetter('floor.with_progress'))
 
     @property
     def leader_services(self) -> Services:
@@ -33,6 +47,13 @@ class ReleasedAccessors:
 
     def learning_memory(self) -> Any:
         return _read(self.services, 'learning', 'own.memory')
+
+    def finds_blocked(self, task: Task) -> bool:
+        return self.floor.finds_blocked(task, self.time.now.work)
+
+    def training_due(self) -> list[Any]:
+        services = (*self.leader_services, *self.services)
+        return [work for one in services for work in one.work_due(self.time.now)]
 
     def mean_update(self, now: Instant) -> Any:
         mean = _read(self.leader_services, 'learning', 'mean_update')
