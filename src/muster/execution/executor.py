@@ -76,6 +76,9 @@ from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import Routes, adopt
 
+SLOWED = ', slowly because '
+"""Joins the activity of a slowed body and the cause."""
+
 
 class NotHereError(MusterError):
     """This robot cannot perform an attempt, though another may."""
@@ -505,7 +508,7 @@ def _with_cause(step: SkillStep, causes: Sequence[Cause]) -> SkillStep:
     if not causes or step.wait is not None or not (step.activity and step.command.vx):
         return step
     text = next((one.text for one in causes if one.limit in ('people', 'seen floor')), '')
-    return replace(step, activity=f'{step.activity}, slowly because {text}') if text else step
+    return replace(step, activity=f'{step.activity}{SLOWED}{text}') if text else step
 
 
 def _has_limited_view(view: BodyView, parts: Safeguards) -> bool:

@@ -12,6 +12,7 @@ from muster.core.services.interface import find
 from muster.core.services.vehicles.hooks import VehicleGuests
 from muster.core.types import RobotId, TaskState, separation
 from muster.core.waits import Wait
+from muster.execution.executor import SLOWED
 from muster.scenarios.checks.causes import (
     BROKER,
     EVACUATION,
@@ -79,7 +80,10 @@ class StatedWaits:
         is_own_wait = body.work and body.work.spec.kind in truth.foreign and body.last.wait
         wait = robot.host.robot_view(robot.now()).wait
         if wait is None:
-            if self._needs_cause(name):
+            is_walking = truth.now - truth.tracks[name].moved_at <= PERIOD_S
+            if self._needs_cause(name) and is_walking and SLOWED in body.last.activity:
+                truth.exemptions[Exemption.SLOWED] += 1
+            elif self._needs_cause(name):
                 yield Finding(SILENT_STALL, name, f'{name} makes no progress, and states no cause')
         elif blockers := self._causes.of_robot(name, wait) or only_if(is_own_wait, name):
             self.blockers[name] |= blockers
