@@ -8,12 +8,16 @@ import math
 from functools import partialmethod
 from itertools import accumulate
 
+import numpy as np
 import pytest
 from pytest import approx
 from tests.simulation.test_failing_inputs import alerts, unfit_reason, walked, write_scenario
 
 from muster.execution import limits
-from muster.execution.seen_floor import View
+from muster.execution.scanned_floor import ScannedFloor
+from muster.execution.seen_floor import Ahead, View
+from muster.execution.senses.detections import Detections
+from muster.execution.senses.ranges import RangeInputs
 from muster.models.vision.camera_reader import CameraReader
 from muster.scenarios.shifts.features import exercised, features_of
 from muster.scenarios.shifts.generator import draw_shift
@@ -129,6 +133,36 @@ def test_a_loaded_robot_stops_before_somebody_whom_only_its_scanner_shows(tmp_pa
             )
         )
         assert min(gaps) > 0.55
+
+
+@pytest.mark.parametrize('gap_m', [0.35, 0.45, 0.55])
+def test_a_loaded_robot_comes_no_nearer_to_somebody_who_has_stepped_up_to_its_load(
+    tmp_path, gap_m
+):
+    with with_tote(tmp_path, scanner=True) as team:
+        pick_up(team)
+        x, gaps = team.pose('r1').x + 3.5, []
+        while x > team.pose('r1').x + gap_m:
+            x = max(x - 0.1, team.pose('r1').x + gap_m)
+            team.place_person('ann', (x, 0))
+            team.run(0.1)
+        for _ in range(100):
+            team.run(0.2)
+            gaps.append(math.dist((x, 0), (team.pose('r1').x, team.pose('r1').y)))
+        assert min(gaps) > gap_m - 0.02
+
+
+def test_a_robot_that_ignores_its_scanner_is_blamed_for_a_contact(tmp_path, monkeypatch):
+    monkeypatch.setattr(
+        RangeInputs, '_take', lambda self, sensor, seen, *_: np.zeros(len(seen), bool)
+    )
+    monkeypatch.setattr(ScannedFloor, 'shows', lambda self, points: np.ones(len(points), bool))
+    monkeypatch.setattr(Detections, '_ahead', Ahead.SHOWN)
+    blamed = pytest.raises(InvariantViolationError, match='I22')
+    with blamed, with_tote(tmp_path, scanner=True) as team:
+        pick_up(team)
+        team.place_person('ann', (6, 0))
+        team.run(20)
 
 
 @pytest.mark.parametrize('ahead_m', [1.8, 2.2, 2.6])

@@ -173,6 +173,19 @@ class Sensors:
         """Return whether a picture or a scan since a time would have shown somebody at a place."""
         if self.camera is not None and self.camera.has_shown(at, since):
             return True
+        return self._has_scanned(at, since)
+
+    def scanned_people(self, since: float) -> dict[str, Pose2D]:
+        """Return the people whose places a scan since a time has reached. It shows nobody
+        within the body, through which only a recorded walk can lead."""
+        here = self._terrain.bodies[self._robot].pose
+        return {
+            name: at
+            for name, at in self._terrain.people.items()
+            if separation(here, at) > self._radius_m and self._has_scanned(at, since)
+        }
+
+    def _has_scanned(self, at: Pose2D, since: float) -> bool:
         floor = floor_of(self._terrain.world, at.level)
         return any(
             separation(eye, at) <= SCANNER.far_m

@@ -22,6 +22,7 @@ import itertools
 import math
 from collections import Counter, deque
 from collections.abc import Iterable, Mapping, Sequence
+from types import MappingProxyType
 from typing import NamedTuple
 
 import numpy as np
@@ -73,6 +74,8 @@ class Motion(NamedTuple):
     sensed: Seen
     """The people of whom it has been told."""
     separation_m: float
+    scanned: Seen = MappingProxyType({})
+    """The people whom its scanner has shown. It must not touch them, but need not know them."""
 
 
 class _Moment(NamedTuple):
@@ -150,6 +153,8 @@ class Encounters:
     def excuse(self, robot: RobotId, name: str, kind: str) -> Exemption | None:
         """Return why a robot would not be to blame for a kind of breach at the last look."""
         stop, watched = self._last_stop(robot, 0.0), self._last_stop(robot, ESTIMATES_S)
+        if kind == WALKED_INTO:
+            stop, watched = ([_with_scanned(x, robot) for x in some] for some in (stop, watched))
         now, motions = stop[0], [one.robots[robot] for one in stop]
         is_carried = any(
             separation(a.pose, b.pose) > JUMP_M for a, b in itertools.pairwise(motions)
@@ -251,9 +256,10 @@ class PeopleChecker(Checker):
             at, twist = body.pose, body.legs.velocity
             velocity = complex(twist.vx, twist.vy) * cmath.rect(1.0, at.yaw)
             sensed = sensor.read(name, now)[1] if run.terrain.shows_neighbours else {}
+            scanned = {}
             if (camera := body.sensors.camera) is not None:
-                sensed = camera.sensed
-            motions[name] = Motion(at, velocity, sensed, self.separation_m(at))
+                sensed, scanned = camera.sensed, body.sensors.scanned_people(now - PERIOD_S * 2)
+            motions[name] = Motion(at, velocity, sensed, self.separation_m(at), scanned)
         self.encounters.see(now, motions, dict(run.terrain.people))
 
 
@@ -270,6 +276,13 @@ def area_separation_m(world: World, at: Pose2D, now: float | None = None) -> flo
         if is_binding and not polygon_distance(point_of(at), area.polygon):
             found.append(area.people.separation_m)
     return max(found)
+
+
+def _with_scanned(moment: _Moment, robot: RobotId) -> _Moment:
+    motion = moment.robots[robot]
+    return moment._replace(
+        robots={robot: motion._replace(sensed={**motion.scanned, **motion.sensed})}
+    )
 
 
 def _stood_behind(motions: Sequence[Motion], velocity: complex, name: str) -> bool:
