@@ -150,3 +150,9 @@ def test_a_misspelt_argument_of_a_request_gets_the_right_name(tmp_path):
     (file := tmp_path / 'scenario.yaml').write_text(json.dumps(scenario))
     _, (message,) = check(file)
     assert 'every_s' in message
+
+
+@pytest.mark.parametrize('suffix', ['.csv', '.jsonl', '.txt'])
+def test_a_site_is_no_order_list_whatever_its_suffix(tmp_path, suffix):
+    (site := tmp_path / f'site{suffix}').write_text(find_config('store', 'worlds').read_text())
+    assert check(site) == (0, [])

@@ -192,9 +192,7 @@ def _kind_of_work(path: Path) -> str:
     kind = kind_of(path)
     if kind or path.suffix.lower() not in (*SUFFIXES, *WORKBOOKS):
         return kind if kind == 'mission' else ''
-    # A site may be saved as text too.
-    is_site = path.suffix.lower() == '.txt' and check_file(path).kind
-    return '' if is_site else 'order list'
+    return '' if check_file(path).kind else 'order list'  # A site is known by its content.
 
 
 def _check_work(path: Path, kind: str, teams: Sequence[Path]) -> FileReport:
