@@ -10,6 +10,7 @@ import pytest
 from lone_body import Body, Hands
 
 from muster import Client
+from muster.client import OutcomeUnknownError
 from muster.core.types import Pose2D
 
 pytestmark = [pytest.mark.ros, pytest.mark.slow]
@@ -20,6 +21,13 @@ def test_a_stopped_robot_keeps_its_load_also_when_its_process_restarts(robots, w
         answer = pool.submit(request, *arguments)
         wire.until(answer.done, 'an answer')
         return answer.result()
+
+    def is_released():
+        """The client discovers the new process by itself, at times seconds after this node."""
+        try:
+            return ask(client.release_estop, 'r1').done == ('r1',)
+        except OutcomeUnknownError:
+            return False
 
     def grips():
         return [json.loads(line)[0] for line in log.read_text().splitlines()]
@@ -45,5 +53,5 @@ def test_a_stopped_robot_keeps_its_load_also_when_its_process_restarts(robots, w
         wire.until(lambda: len(body.commands) > commands + 30, 'the commands of the new process')
         assert grips() == [True] and not body.is_moving
 
-        ask(client.release_estop, 'r1')
+        wire.until(is_released, 'a release')
         wire.until(lambda: body.is_moving, 'the work to go on')
