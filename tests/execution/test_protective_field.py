@@ -12,9 +12,10 @@ import pytest
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig
 from muster.core.floor.people_speed import Walk, speed_within_sight
-from muster.core.types import TaskState
+from muster.core.types import Pose2D, TaskState
 from muster.execution.people.speed import speed_near_people
-from muster.execution.people.tracks import Track
+from muster.execution.people.tracks import PeopleTracks, Track
+from muster.execution.skills import SensedPeople
 from muster.runtime.files.team_file import read_team
 from muster.sites.people_checks import people_notes
 
@@ -83,6 +84,20 @@ def test_within_the_field_a_body_walks_only_clearly_away(velocity, degrees, leav
     walk, person = Walk(0j, -0.25, 1, 0.6), Track(at, velocity, at, 0.0)
     speed = speed_near_people(walk, [person], 0.0, FloorConfig(), PeopleConfig(**FIELD))
     assert min(speed, 0.6) == (0.6 if leaves else 0.0 if velocity else CREEP_SPEED)
+
+
+@pytest.mark.parametrize('jump', [0j, -0.3, -0.75, -0.6 + 0.5j])
+def test_a_body_creeps_towards_a_walker_only_once_they_have_been_seen_to_stand(jump):
+    """The detected place of somebody whose feet leave the picture jumps, and then stays."""
+    people, walk, speeds = PeopleTracks(1.6), Walk(0j, 0.0, 1, 0.6), []
+    last = 0.8 - jump
+    places = [last + 0.24 * number for number in range(5, -1, -1)] + [0.8 + 0j] * 8
+    for number, at in enumerate(places):
+        people.update(SensedPeople((Pose2D(at.real, at.imag),), 0.0), 0.2 * number)
+        config = PeopleConfig(**FIELD)
+        speeds.append(speed_near_people(walk, people.tracks, 0.0, FloorConfig(), config))
+    assert not any(speeds[6 : 10 if jump else 8])
+    assert speeds[-1] == CREEP_SPEED
 
 
 def test_a_robot_creeps_up_to_somebody_beside_its_stop(tmp_path):

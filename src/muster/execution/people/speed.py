@@ -101,12 +101,12 @@ def speed_near_people(
     walks, because it is too uncertain where they are by now."""
     limit = math.inf
     for one in tracks:
-        if abs(one.velocity) < WALKING_SPEED:
-            limit = min(limit, speed_past(walk, one.at, age_s, body, config))
-            continue
-        if config.field_m:
+        is_still = abs(one.velocity) < WALKING_SPEED
+        if config.field_m and (one.was_walking or not is_still):
             limit = min(limit, _speed_outside_field(walk, one, age_s, body, config.field_m))
-        if config.separation_m:
+        if is_still:
+            limit = min(limit, speed_past(walk, one.at, age_s, body, config))
+        elif config.separation_m:
             spare_m, towards = abs(one.at - walk.at) - config.separation_m, walk.towards(one.at)
             limit = min(limit, separating_speed(spare_m, towards, age_s, body, config.speed))
     return limit

@@ -38,6 +38,9 @@ class Track:
     """The direction in which they last walked, as a unit vector; 0 if that was not seen."""
     scatter_m: float = 0.0
     """By how much recent detections have missed their predictions, by noise or sudden steps."""
+    was_walking: bool = False
+    """They were seen to walk, and have not stood since. A low `velocity` does not show that they
+    stand: the detected place jumps, and then barely moves, when their feet leave a picture."""
 
 
 class PeopleTracks:
@@ -72,7 +75,8 @@ class PeopleTracks:
         for at in points:
             last = min(old, key=lambda one: abs(one.at - at), default=None)
             if last is None or abs(last.at - at) > MATCH_M + self._top_speed * passed_s:
-                self.tracks.append(Track(at, 0j, at, taken_at))
+                was_walking = last is not None and last.was_walking
+                self.tracks.append(Track(at, 0j, at, taken_at, was_walking=was_walking))
                 continue
             old.remove(last)
             change = at - last.at - last.velocity * max(passed_s, 0.0)
@@ -82,7 +86,9 @@ class PeopleTracks:
             spot, since = (last.spot, last.since) if stays else (at, taken_at)
             if taken_at - passed_s - since < STILL_S <= taken_at - since:
                 spot = at  # They have come to rest, somewhat beyond where they slowed down.
-            heading = velocity / abs(velocity) if abs(velocity) > WALKING_SPEED else last.heading
+            walks = abs(velocity) > WALKING_SPEED
+            heading = velocity / abs(velocity) if walks else last.heading
+            was_walking = (walks or last.was_walking) and taken_at - since < STILL_S
             faded_m = last.scatter_m * math.exp(-max(passed_s, 0.0) / SCATTER_S)
             scatter_m = min(max(abs(change), faded_m), MOST_SCATTER_M)
-            self.tracks.append(Track(at, velocity, spot, since, heading, scatter_m))
+            self.tracks.append(Track(at, velocity, spot, since, heading, scatter_m, was_walking))
