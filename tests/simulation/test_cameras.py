@@ -30,10 +30,10 @@ pytestmark = pytest.mark.slow
 G1 = {'x': 0.05, 'pitch': 0.831, 'view_deg': 55}
 
 
-def with_camera(folder, camera=G1, edition=2, yaw=0.0, walls=()):
+def with_camera(folder, camera=G1, edition=2, yaw=0.0, walls=(), **people):
     robots = [{'name': 'r1', 'start': [0, 0, yaw]}]
     sensors = {'sensors': {'camera': camera}}
-    file = write_scenario(folder, sensors, edition=edition, people={}, robots=robots)
+    file = write_scenario(folder, sensors, edition=edition, people=people, robots=robots)
     world = folder / 'world.yaml'
     world.write_text(json.dumps(json.loads(world.read_text()) | {'walls': walls}))
     return VirtualTeam(scenario=file, strict=True)
@@ -92,6 +92,23 @@ def test_a_robot_creeps_back_on_granted_floor_to_see_that_somebody_has_left(tmp_
         team.run_until(lambda: track.append(team.pose('r1').x) or track[-1] > 9)
         assert max(a - b for a, b in zip(accumulate(track, max), track, strict=True)) > 0.3
         assert not alerts(team)
+
+
+@pytest.mark.parametrize('rule', [{}, {'field_m': 1.0}, {'separation_m': 0.8}])
+def test_a_robot_backs_away_from_somebody_who_stands_too_near_for_its_camera(tmp_path, rule):
+    """They may be waiting for the robot to make room."""
+    with with_camera(tmp_path, {}, **rule) as team:
+        set_out(team)
+        x = team.pose('r1').x + 2.5
+        while x > team.pose('r1').x + 0.6:
+            x -= 0.1
+            team.place_person('ann', (x, 0))
+            team.run(0.1)
+        team.run_until(
+            lambda: math.dist((x, 0), (team.pose('r1').x, team.pose('r1').y)) > 1.0, timeout=30
+        )
+        team.remove_person('ann')
+        team.run_until(lambda: team.pose('r1').x > 9, timeout=90)
 
 
 def with_tote(folder, scanner):

@@ -240,12 +240,15 @@ class PeopleKeeper:
         return no_faster_than(step, speed)
 
     def _speed(self, walk: Walk, age_s: float) -> float:
-        tracks, config = self._people.tracks + self._in_the_open, self._config
-        seen = self._people.tracks
-        seen = unsure_by_age(seen, age_s) if self._has_camera else seen
+        tracks, config = self._people.tracks, self._config
+        seen = unsure_by_age(tracks, age_s) if self._has_camera else tracks
         speed = contact_speed(walk, seen + self._remembered, age_s, self._body)
         if not config.distance_m:
             return speed
+        if unseen := self._in_the_open:
+            # Only backing away brings somebody who is too near for a camera into its view again.
+            all_round = dataclasses.replace(config, view_deg=360.0)
+            speed = min(speed, speed_near_people(walk, unseen, age_s, self._body, all_round))
         return min(speed, speed_near_people(walk, tracks, age_s, self._body, config))
 
     def _note(self, stopped: Walk | None) -> None:
