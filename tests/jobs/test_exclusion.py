@@ -149,9 +149,12 @@ def test_a_plain_delivery_and_a_command_take_turns_at_a_station_with_room_for_bo
     assert cell.reach('a', second)
 
 
+@pytest.mark.parametrize(
+    'features', [SUPPORTED, SUPPORTED & ~Feature.LOAD_MOVES], ids=['new', 'old']
+)
 @pytest.mark.parametrize('pick', [PICK, FEED])
-def test_a_clean_up_waits_for_the_machine_in_which_its_load_lies(pick):
-    cell = Cell()
+def test_a_clean_up_waits_for_the_machine_in_which_its_load_lies(pick, features):
+    cell = Cell(features)
     task, cleanup = cell.submit(FEED, DROP, CYCLE, on_cancel=(pick,)), 'task_0002'
     cell.reach('a', task)
     cell.note_load(task, 'picked', 1, 'feed', 'feed')

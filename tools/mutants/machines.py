@@ -74,8 +74,8 @@ MACHINES = (
     Mutant(
         'forgets what an interrupted grasp has caught',
         'execution/safeguards/load_keeper.py',
-        'gives_up |= self.tracker.adopt_catch(view)',
-        'pass',
+        'self.tracker.adopt_catch(view) | ',
+        '',
         ('tests/jobs/test_interrupted_jobs.py::test_an_interrupted_grasp_loses_no_load',),
     ),
 )

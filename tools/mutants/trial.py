@@ -8,6 +8,7 @@ Only tests that run on every commit count: see `selection`.
 
 from __future__ import annotations
 
+import ast
 import enum
 import os
 import re
@@ -63,11 +64,15 @@ class Verdict:
 def flaw_in(mutant: Mutant) -> str:
     """Why a mutant cannot be planted; empty when it can."""
     for file, old, new in mutant.replacements:
-        count = (SOURCE / file).read_text(encoding='utf-8').count(old)
-        if count != 1:
+        text = (SOURCE / file).read_text(encoding='utf-8')
+        if (count := text.count(old)) != 1:
             return f'{file}: {old!r} occurs {count} times, not once'
         if old == new:
             return f'{file}: {old!r} would stay as it is'
+        try:
+            ast.parse(text.replace(old, new))
+        except SyntaxError as error:
+            return f'{file}: {new!r} would not compile: {error.msg}'
     return ''
 
 
