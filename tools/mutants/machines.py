@@ -78,4 +78,18 @@ MACHINES = (
         '',
         ('tests/jobs/test_interrupted_jobs.py::test_an_interrupted_grasp_loses_no_load',),
     ),
+    Mutant(
+        'takes any parcel in its hands for the one that lies beside it',
+        'skills/carry_parcel.py',
+        'near == [self._parcel]',
+        'self._parcel in near',
+        ('tests/loads/test_unnamed_hold.py',),
+    ),
+    Mutant(
+        'takes a load that is seen elsewhere for the one in its hands',
+        'execution/safeguards/load_tracker.py',
+        'return view.senses_holding and all(',
+        'return True or all(',
+        ('tests/loads/test_unnamed_hold.py',),
+    ),
 )

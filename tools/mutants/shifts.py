@@ -226,20 +226,6 @@ SHIFTS = (
         _stored('home_of_stranded_vehicle_is_taken'),
     ),
     Mutant(
-        'takes any parcel in its hands for the one that lies beside it',
-        'skills/carry_parcel.py',
-        'near == [self._parcel]',
-        'self._parcel in near',
-        _stored('wrong_parcel_after_a_restart'),
-        also=(
-            Replacement(
-                'execution/safeguards/load_tracker.py',
-                'return view.senses_holding and all(',
-                'return True or all(',
-            ),
-        ),
-    ),
-    Mutant(
         'fails a task for two while an area covers an end of its load',
         'skills/carry_together.py',
         'return self._without_way(body, end, leg)',
