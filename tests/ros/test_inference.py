@@ -143,7 +143,8 @@ def test_a_ladder_that_is_not_there_ends_the_process_with_a_reason() -> None:
     command = [sys.executable, '-m', 'muster.ros.inference_process', '--robot', 'r1']
     done = forking.run([*command, '--ladder', 'swim'], capture_output=True, text=True)
     assert (done.returncode, done.stdout) == (os.EX_CONFIG, '')
-    assert done.stderr.startswith("ladders: no file 'swim'; shipped with muster: g1_walk")
+    assert done.stderr.startswith("ladders: no file 'swim'; shipped with muster: ")
+    assert 'g1_walk' in done.stderr
 
 
 def test_what_programs_ask_of_one_picture_has_its_features_and_models_once(
