@@ -39,6 +39,9 @@ REFUSALS = (
     'no robot has it',
     'the site is being evacuated',
     'is DONE',
+    'works at no task by itself',
+    'waits for help already',
+    'sets out with other tasks',
 )
 """Words of the refusals that make a pair impossible. After any other, it counts as missed."""
 
@@ -143,6 +146,27 @@ def cancel(plant: Plant) -> None:
     request(plant, 'cancel', task_id)
 
 
+def revive(plant: Plant) -> None:
+    """Cancel a task by mistake. The task that takes its place has to be done."""
+    task_id = task_of(plant)
+    cancel(plant)
+    plant.wait(lambda: task_id not in [one.id for one in plant.open_tasks], PATIENCE_S)
+    request(plant, 'perform', 'revive', task_id=task_id)
+
+
+def take_control(plant: Plant) -> None:
+    """Wait until the robot has stopped for the operator, or has no work left, and let it go on."""
+
+    def is_asking() -> bool:
+        return plant.simulation.ledger.duty.help_for(ROBOT) is not None
+
+    request(plant, 'perform', 'take_control', robot=ROBOT)
+    plant.wait(lambda: is_asking() or not plant.open_tasks, PATIENCE_S)
+    if is_asking():
+        let_it_hear(plant)
+        request(plant, 'perform', 'help_retry', robot=ROBOT)
+
+
 def amend(plant: Plant) -> None:
     """Send the task to another place; give a mission one more step."""
     task = plant.simulation.ledger.tasks[task_of(plant)]
@@ -243,7 +267,9 @@ NAMED = (
     _operation('evacuate', evacuate),
     _operation('shutdown', shut_down),
     _operation('cancel', cancel),
+    _operation('revive', revive),
     _operation('take_back'),
+    _operation('take_control', take_control),
     _operation('amend', amend),
     _operation('leave', leave),
     _operation('apply_site', change_site),
