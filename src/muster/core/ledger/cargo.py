@@ -39,7 +39,7 @@ from muster.core.loads import (
     named_load,
     open_picks,
 )
-from muster.core.missions import PICK, step_spec
+from muster.core.missions import PICK, REVIVES, step_spec
 from muster.core.parameters import read_parameters, with_parameters
 from muster.core.types import Cargo, Step, Stop, TaskId, TaskSpec, TaskState
 
@@ -103,13 +103,22 @@ def note(state: LedgerState, command: NoteCargo) -> Applied:
     if load_history.is_unrecorded(task, cargo):
         task = load_history.add_report(state, task, cargo)
     if _is_newest(task, cargo):
-        state.move(task, task.state, cargo=without_event(cargo), detail=task.detail)
+        for one in (task, *_heirs(state, task)):
+            state.move(one, one.state, cargo=without_event(cargo), detail=one.detail)
     elif is_told:
         return Applied()
     if not cargo.left_at:
         return Applied()
     data = {'parcel': cargo.name, 'where': cargo.left_at}
     return Applied((Change('parcel_left', task.id, cargo.attempt, cargo.robot, str(cargo), data),))
+
+
+def _heirs(state: LedgerState, task: Task) -> list[Task]:
+    """Return the open task that revives an ended one, unless it knows better where the load is."""
+    if not (task.state.is_final and state.all_have(Feature.EDITIONS)):
+        return []
+    heirs = (one for one in state.open_tasks() if one.spec.labels.get(REVIVES) == task.id)
+    return [one for one in heirs if one.cargo == task.cargo]
 
 
 def spec_for_attempt(state: LedgerState, task: Task) -> TaskSpec:

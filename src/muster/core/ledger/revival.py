@@ -18,9 +18,10 @@ from muster.core.ledger.receipts import task_number
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
+from muster.core.loads import DROP, HANDLING
+from muster.core.missions import REVIVES
 from muster.core.types import Revive, Step, StepStatus, TaskId, TaskState
 
-REVIVES = 'revives'
 UNDONE = (TaskState.FAILED, TaskState.CANCELLED)
 
 
@@ -60,10 +61,19 @@ def _reason_not_to(state: LedgerState, task: Task, heirs: dict[TaskId, TaskId]) 
         return f'{task.id} goes on as {heirs[task.id]} already; revive that if it has ended'
     if task.hand_over or task.group or task.spec.starts_with:
         return f'{task.id} sets out with other tasks; submit them anew'
+    if _is_undone(state, task):
+        return f'the clean-up of {task.id} may undo the steps that it has done; submit it anew'
     for before in task.spec.predecessors:
         if state.state_of(newest := _newest(before, heirs)) in UNDONE:
             return f'its predecessor {newest} was not done; revive that, which revives this too'
     return ''
+
+
+def _is_undone(state: LedgerState, task: Task) -> bool:
+    """Whether a mission would skip steps, although its clean-up takes loads or runs machines."""
+    steps = task.spec.on_cancel if task.state is TaskState.CANCELLED else task.spec.on_failure
+    undoes = any(step.command or (step.kind in HANDLING and step.kind != DROP) for step in steps)
+    return undoes and next_attempt(task, None, state)[0].first_step > 0
 
 
 def _newest(task_id: TaskId, heirs: dict[TaskId, TaskId]) -> TaskId:

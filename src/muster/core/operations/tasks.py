@@ -97,7 +97,8 @@ ROWS = (
             'it goes on as {task}',
             'Let a failed or cancelled task go on as a new one, with its successors.\n\n'
             'A mission keeps the steps that are done. A `once` step that has begun is repeated '
-            'only if you say so with `muster confirm --outcome repeat`.',
+            'only if you say so with `muster confirm --outcome repeat`. If its clean-up may undo '
+            'those steps, by taking a load or running a machine, submit the mission anew.',
         ),
     ),
     _row(

@@ -13,9 +13,8 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.status.occurrences import MISSED_AFTER_S
 from muster.core.ledger.commands import ApplyRequest, Command, ConfirmTask
 from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.revival import REVIVES
 from muster.core.ledger.schedules import OCCURRENCE
-from muster.core.missions import GO_TO, restart_point
+from muster.core.missions import GO_TO, REVIVES, restart_point
 from muster.core.types import GroupId, Revive, RobotId, Step, TaskId, TaskState
 from muster.simulation.referees.judge import Judge
 from muster.simulation.robot import Surroundings
