@@ -13,7 +13,7 @@ from collections.abc import Iterator
 
 from muster.client.jobs.alerts import active_alerts
 from muster.core.alerts import MOST_NAMED, Cause, Condition, Facts, Subject
-from muster.core.loads import TO_ROBOT, TRAIL_M, UNNAMED
+from muster.core.loads import TO_ROBOT, TRAIL_M, UNNAMED, named_load
 from muster.core.types import Pose2D, RobotId, separation
 from muster.core.waits import Wait, WaitKind
 from muster.scenarios.checks.causes import (
@@ -170,18 +170,23 @@ class Alerts:
         truth, parcels = self._truth, self._truth.run.terrain.parcels
         said = truth.world.pose_of(facts.near) if facts.near in truth.world.places else said
         near = {x for x, at in parcels.poses.items() if said and separation(at, said) < TRAIL_M}
-        if not name.startswith(UNNAMED):
-            is_there = name in (parcels.poses if facts.robot else near)
-        elif is_there := self._is_dispensed(name):
+        if is_there := name not in parcels.poses and self._is_dispensed(name):
             truth.exemptions[Exemption.DISPENSED_LOAD] += 1
+        elif not name.startswith(UNNAMED):
+            is_there = name in (parcels.poses if facts.robot else near)
         else:  # The robots do not know its true name.
             is_there = bool(near or parcels.held_by(facts.robot))
         return is_there or name in truth.orders.moved_loads
 
     def _is_dispensed(self, name: str) -> bool:
-        """Return whether an unnamed load belongs to a task in which a machine hands one out."""
-        tasks = filter(None, map(self._truth.run.ledger.tasks.get, name.split()))
-        return any(step.transfer == TO_ROBOT for task in tasks for step in task.spec.steps)
+        """Return whether a machine hands out a load of that name, or one for the task that an
+        unnamed load belongs to."""
+        return any(
+            task.id in name.split() or named_load(step.parameters) == name
+            for task in self._truth.run.ledger.tasks.values()
+            for step in task.spec.steps
+            if step.transfer == TO_ROBOT
+        )
 
     def _is_off_the_lanes(self, robot: RobotId) -> bool:
         """Half the distance will do, since the robot may be walking back."""

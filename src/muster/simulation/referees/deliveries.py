@@ -37,7 +37,7 @@ from muster.core.loads import (
     delivered_by,
     open_picks,
 )
-from muster.core.missions import CLEANUP_OF
+from muster.core.missions import CLEANUP_OF, REVIVES
 from muster.core.types import Outcome, Pose2D, RobotId, Step, TaskId, TaskState, separation
 from muster.execution.skills import SkillStep
 from muster.invariants.deliveries import LoadState, ordered_load, own_loads
@@ -77,6 +77,8 @@ class DeliveryChecker(Checker):
         self._parcels = run.terrain.parcels
         self._parcels.on_taken = self._taken
         self._tasks: defaultdict[TaskId, _Seen] = defaultdict(_Seen)
+        self._undone: dict[TaskId, dict[str, Pose2D]] = {}
+        """The origins of each failed or cancelled task, for the one that revives it."""
         self._moved_by: dict[str, TaskId] = {}
         self._received_at: dict[str, Pose2D] = {}
         """Where a person has taken each load from a robot's hands."""
@@ -158,12 +160,17 @@ class DeliveryChecker(Checker):
         for task in [tasks[x] for x in self._tasks if x in tasks and tasks[x].state.is_final]:
             seen = self._tasks.pop(task.id)
             faults, drops = seen.faults, seen.drops
-            if task.state is TaskState.DONE:
+            if task.state is not TaskState.DONE:
+                self._undone[task.id] = self._origins(task, seen) | self._undone.get(task.id, {})
+            else:
                 self._run.shared.bites.update(['deliveries checked'] * (len(faults) + len(drops)))
                 if wrong := '; '.join(filter(None, faults.values())):
                     self._run.shared.referee.fail('I17', f'{task.id} is done, but {wrong}')
                 if wrong := '; '.join(filter(None, [*drops.values(), *seen.further.values()])):
                     self._report(task.id, f'{task.id} is done, but {wrong}')
+
+    def _origins(self, task: Task, seen: _Seen) -> dict[str, Pose2D]:
+        return seen.origins | self._undone.get(task.spec.labels.get(REVIVES, ''), {})
 
     def _faults(self, task: Task, index: int, goal: Pose2D, body: KinematicBody) -> Iterator[str]:
         parcels, seen, spec = self._parcels, self._tasks[task.id], task.spec
@@ -180,7 +187,8 @@ class DeliveryChecker(Checker):
         for pick in (one for one in picks if one in seen.sources):
             name = ordered_load(steps[pick]) if knows_names else ''
             source = None if is_inherited else seen.sources[pick]
-            origins = {x: parcels.poses[x] for x in there if x in parcels.poses} | seen.origins
+            origins = {x: parcels.poses[x] for x in there if x in parcels.poses}
+            origins |= self._origins(task, seen)
             came = ((x, LoadState(at)) for x, at in origins.items())
             wanted = own_loads(name, source, came, self._run.pose_error_m)
             wanted.update(() if name else seen.delivered)
