@@ -42,6 +42,8 @@ REFUSALS = (
     'works at no task by itself',
     'waits for help already',
     'sets out with other tasks',
+    'may undo the steps',
+    'robots cannot charge here',
 )
 """Words of the refusals that make a pair impossible. After any other, it counts as missed."""
 
