@@ -86,6 +86,13 @@ def test_within_the_field_a_body_walks_only_clearly_away(velocity, degrees, leav
     assert min(speed, 0.6) == (0.6 if leaves else 0.0 if velocity else CREEP_SPEED)
 
 
+@pytest.mark.parametrize(('yaw', 'speed'), [(0.0, 0.56), (-0.46, 0.0)])
+def test_a_body_sets_off_at_no_slant_beside_somebody_who_is_about_to_enter_its_field(yaw, speed):
+    at, walk = 0.11 + 1.42j, Walk(0j, yaw, 1, 0.56, 0.13)
+    person = Track(at, -0.55 - 1j, at, 0.0)
+    assert speed_near_people(walk, [person], 0.22, FloorConfig(), PeopleConfig(**FIELD)) == speed
+
+
 @pytest.mark.parametrize('jump', [0j, -0.3, -0.75, -0.6 + 0.5j])
 def test_a_body_creeps_towards_a_walker_only_once_they_have_been_seen_to_stand(jump):
     """The detected place of somebody whose feet leave the picture jumps, and then stays."""

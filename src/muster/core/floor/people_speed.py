@@ -48,11 +48,15 @@ class Walk:
         offset = (point - self.at) / self.heading
         return offset.real / abs(offset) if offset else 1.0
 
+    @property
+    def leaving(self) -> float:
+        """The cosine by which a point must be behind the body until it clearly moves away."""
+        sideways = abs((self.heading * complex(math.cos(self.yaw), -math.sin(self.yaw))).imag)
+        return min(ABEAM + 2 * sideways, LEAVING)
+
     def lingers_near(self, point: complex, near_m: float) -> bool:
         """Return whether the body is so near to a point, and does not clearly move away."""
-        sideways = abs((self.heading * complex(math.cos(self.yaw), -math.sin(self.yaw))).imag)
-        margin = min(ABEAM + 2 * sideways, LEAVING)
-        return abs(point - self.at) < near_m and self.towards(point) > -margin
+        return abs(point - self.at) < near_m and self.towards(point) > -self.leaving
 
     def sees(self, direction: complex, config: PeopleConfig) -> bool:
         """Return whether a direction is within the body's field of view."""

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PERSON_RADIUS_M, PeopleConfig, separating_speed
-from muster.core.floor.people_speed import ABEAM, speed_past
+from muster.core.floor.people_speed import speed_past
 from muster.core.floor.people_speed import Walk as Walk
 from muster.core.floor.people_speed import speed_within_sight as speed_within_sight
 from muster.execution.people.tracks import COURSE_S, WALKING_SPEED, Track
@@ -128,7 +128,7 @@ def _speed_outside_field(
     for speed in (min(share * walk.speed, most) for share in SHARES):
         stop_s = body.reaction_s + max(speed, walk.present) / body.deceleration
         if not any(
-            abs(at) < near_m + SWERVE * (age_s + seconds) and at.real > -ABEAM * abs(at)
+            abs(at) < near_m + SWERVE * (age_s + seconds) and at.real > -walk.leaving * abs(at)
             for seconds, at in _offsets(start, velocity, speed, stop_s, body)
         ):
             return speed
