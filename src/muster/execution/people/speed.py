@@ -11,8 +11,8 @@ from dataclasses import replace
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PERSON_RADIUS_M, PeopleConfig, separating_speed
-from muster.core.floor.people_speed import speed_past
 from muster.core.floor.people_speed import Walk as Walk
+from muster.core.floor.people_speed import speed_past
 from muster.core.floor.people_speed import speed_within_sight as speed_within_sight
 from muster.execution.people.tracks import COURSE_S, WALKING_SPEED, Track
 from muster.execution.seen_floor import Remembered
