@@ -22,7 +22,7 @@ import tempfile
 import time
 import urllib.request
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from statistics import median
@@ -36,7 +36,8 @@ from muster.core.types import TaskState
 MUSTER = Path(sys.executable).with_name('muster')
 FILL_MINUTES, FILL_TASKS = 60, 2000
 """The dashboard keeps an hour of traffic. The ledger keeps 500 ended tasks, and the log and the
-lists of events keep up to 4,096 entries, of which a task makes four."""
+lists of events keep up to 4,096 entries, of which a task makes four. Only the ledger's answers and
+receipts fill for longer, by less than 0.5 kB a task."""
 OPEN_TASKS = 8
 SAMPLE_S, DRAIN_S, STOP_S = 10.0, 300.0, 60.0
 CORNERS = ('north_west', 'north_east', 'south_west', 'south_east')
@@ -102,7 +103,7 @@ class Team:
         self._rng = random.Random(0)
         self._faults = itertools.cycle(FAULTS)
         self._faulted_at = time.monotonic()
-        self._lasting = {_name(one): one for one in (up, *up.children(recursive=True))}
+        self._lasting = by_name((up, *up.children(recursive=True)))
 
     def work(self, fault_s: float) -> dict[str, Use]:
         """Keep the team busy for `SAMPLE_S`, and measure the processes that are never killed."""
@@ -116,7 +117,9 @@ class Team:
         # A dashboard that nobody asks does not follow the tasks.
         urllib.request.urlopen(f'{self._told["dashboard"].rstrip("/")}/metrics', timeout=30).read()
         self._note_processes()
-        return {name: _use(one) for name, one in self._lasting.items() if name not in KILLED}
+        return {
+            name: _use(one) for name, one in self._lasting.items() if name.split()[0] not in KILLED
+        }
 
     def finish(self) -> None:
         """Wait for the open tasks, and look for every task in the ledger and the archives."""
@@ -167,6 +170,15 @@ class Team:
                 # Of Fast DDS's segments, only the owner holds the lock file.
                 locks = (one.path for one in process.open_files() if one.path.endswith('_el'))
                 self.segments.update(Path(one.removesuffix('_el')) for one in locks)
+
+
+def by_name(processes: Iterable[psutil.Process]) -> dict[str, psutil.Process]:
+    """A forked child has the command line of its parent, and gets a number."""
+    named: dict[str, psutil.Process] = {}
+    for process in processes:
+        name = _name(process)
+        named[f'{name} ({process.pid})' if name in named else name] = process
+    return named
 
 
 def _name(process: psutil.Process) -> str:

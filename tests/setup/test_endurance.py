@@ -3,8 +3,10 @@
 
 """The endurance stage of a release check notices lost tasks and processes that grow."""
 
+from types import SimpleNamespace
+
 import pytest
-from endurance import Use, grown, undone
+from endurance import Use, by_name, grown, undone
 
 from muster.core.types import TaskState
 
@@ -29,3 +31,8 @@ def test_each_request_needs_one_task_that_is_done():
     asked = ['good', 'twice', 'missing', 'bad']
     problems = undone(asked, [*ended, ('bad', TaskState.FAILED)])
     assert all(name in text for name, text in zip(asked[1:], problems, strict=True))
+
+
+def test_a_process_and_its_forked_child_are_both_followed():
+    twins = [SimpleNamespace(pid=pid, cmdline=lambda: ['python', 'sim']) for pid in (1, 2)]
+    assert list(by_name(twins).values()) == twins
