@@ -181,6 +181,14 @@ def test_an_attempt_is_started_told_and_ended_with_the_body_at_rest(stage: Stage
     assert not any(command.linear.x == 9.0 for command in stage.commands)
 
 
+def test_ended_attempts_leave_no_futures_behind(stage: Stage) -> None:
+    Walk.arrived = True
+    for attempt in 1, 2, 3:
+        stage.start(attempt)
+        stage.until(lambda: len(stage.ends) == attempt)  # noqa: B023
+    stage.until(lambda: not stage.client._client._futures)
+
+
 def test_an_idle_body_is_commanded_more_often_than_it_is_stepped(stage, monkeypatch):
     steps, step, before = [], Workplace.step, len(stage.commands)
     monkeypatch.setattr(Workplace, 'step', lambda self: steps.append(step(self)))

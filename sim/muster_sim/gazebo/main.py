@@ -88,7 +88,7 @@ def _run(
     failures = FailurePort(
         services, robots, world, ReentrantCallbackGroup(), partial(_break, walkers)
     )
-    waiters = threading.Thread(target=serve, args=(services, stop))
+    waiters = threading.Thread(target=serve, args=(services, stop, len(robots)))
     doors = tuple(door.name for door in world.doors if door.automatic)
     bodies = GazeboBodies(robots, crowd, failures.tick, command_timeout_s, doors, walkers)
     with closing(failures), executor_for(bodies) as executor:

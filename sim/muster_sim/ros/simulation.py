@@ -48,6 +48,7 @@ class Simulation:
         rclpy.init(args=sys.argv, signal_handler_options=SignalHandlerOptions.NO)
         self._node = SimulatorNode(self._link, setup, rate)
         self._services = ServiceNode(self._link, setup)
+        self._robot_count = len(setup.robots)
         self._vehicles = []
         if setup.vehicles and (port := simulated_port()):
             from muster_sim.vehicles.port import VehiclePort  # only this needs paho
@@ -66,7 +67,7 @@ class Simulation:
         PhysicsEndedError
             if the physics process ended by itself.
         """
-        jobs = [self._publish, lambda: serve(self._services, self._stop)]
+        jobs = [self._publish, lambda: serve(self._services, self._stop, self._robot_count)]
         cameras = self._node.cameras
         if cameras is not None:
             jobs.append(cameras.run)

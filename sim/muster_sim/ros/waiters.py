@@ -15,13 +15,16 @@ from muster_sim.simulation_setup import FLEET
 POLL_S = 0.1
 """[s] within which a thread notices that it should stop."""
 SERVICES_AT_ONCE = 4 * FLEET
-"""More than ever wait: what they wait for is heard by these threads, too. They are started only
-as they are needed."""
+"""More than ever wait: what they wait for is heard by these threads, too."""
+THREADS_PER_ROBOT, SPARE_THREADS = 4, 8
+"""A small team gets fewer. Bursts start all of them sooner or later, and the C library's allocator
+then slowly caches up to 240 kB for each."""
 
 
-def serve(node: Node, stop: threading.Event) -> None:
+def serve(node: Node, stop: threading.Event, robots: int = FLEET) -> None:
     """Spin a node until told to stop, and until its callbacks have ended."""
-    executor = _Waiters(num_threads=SERVICES_AT_ONCE)
+    threads = min(SERVICES_AT_ONCE, SPARE_THREADS + THREADS_PER_ROBOT * robots)
+    executor = _Waiters(num_threads=threads)
     executor.add_node(node)
     while not stop.is_set():
         executor.spin_once(timeout_sec=POLL_S)

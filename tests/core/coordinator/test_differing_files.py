@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import Any
 
 import msgspec
 import pytest
 
 from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.planning.unknown import UnknownWork
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pause, Pose2D, SetPause, Stop, TaskState
 
@@ -131,3 +133,14 @@ def test_a_capability_that_no_robot_has_any_more_is_named() -> None:
     restart(team, team.robots, founders=Team(with_arms=())['r1'].config.founders)
     assert "task_0001 needs capability 'arms'" in alert(team, 'r1', 'unknown_work')
     assert "capability 'arms'" in team['r1'].machine.explain('task_0001').summary
+
+
+def test_the_check_of_tasks_keeps_nothing_of_those_that_have_ended() -> None:
+    unknown, checked = UnknownWork(SimpleNamespace(site_version=0)), []
+    unknown._check = lambda spec: checked.append(spec) or ''
+    ended, waiting = (SimpleNamespace(id=x, spec=x) for x in ('ended', 'waiting'))
+    for tasks in [ended, waiting], [waiting], [waiting], [ended, waiting]:
+        for task in tasks:
+            unknown.of(task)
+        unknown.forget_unused()
+    assert checked == ['ended', 'waiting', 'ended']

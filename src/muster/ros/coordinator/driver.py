@@ -71,6 +71,7 @@ from muster.runtime.backup.generation import (
     write_generation,
 )
 from muster.runtime.backup.ledger_copies import LedgerCopies
+from muster.runtime.ended_terms import EndedTerms
 from muster.runtime.processes.addresses import LOOPBACK
 from muster.runtime.searcher import Searcher
 from muster.runtime.storage import reserve
@@ -154,6 +155,7 @@ class Driver:
         self.refusal = ''
         """Why the process must end: a restore has superseded its data."""
         self._folder = log_folder.parent
+        self._ended_terms = EndedTerms()
         self._undecided = 0
         """How many restored tasks its alert has counted."""
         self._node = node
@@ -372,6 +374,11 @@ class Driver:
             self._peers_due = now.steady + PEERS_PERIOD_S
             machine.time.wall_set_by_s = self._node_now() - self.now().node
             self._end_alerts_of_former_roles(machine, now)
+            leads = (
+                machine.coordinator.watch,
+                *(x.directorate for x in machine.stations.values()),
+            )
+            self._ended_terms.look(sum(one is not None for one in leads), now.steady)
             if self._mail.generation:
                 self._watch_restored_tasks(machine)
             if machine.peers != self._peers:

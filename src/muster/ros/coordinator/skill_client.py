@@ -16,7 +16,6 @@ from collections.abc import Callable
 from typing import Any
 
 from muster_msgs.action import ExecuteTask
-from rclpy.action import ActionClient
 from rclpy.action.client import ClientGoalHandle
 from rclpy.lifecycle import LifecycleNode
 from rclpy.task import Future
@@ -28,6 +27,7 @@ from muster.execution.results import ResultBox
 from muster.execution.skills import Trouble
 from muster.execution.values import HELP_CAUSES
 from muster.ros.base import names
+from muster.ros.base.action_client import ActionClient
 from muster.ros.base.conversions import spec_to_msg
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spec_extras import Extras

@@ -32,7 +32,6 @@ from typing import Any
 
 from geometry_msgs.msg import PoseStamped
 from nav_msgs.msg import Path
-from rclpy.action import ActionClient
 from rclpy.lifecycle import LifecycleNode
 from rclpy.node import Node
 
@@ -41,6 +40,7 @@ from muster.core.types import ConfigurationError, Pose2D
 from muster.execution.piloted import Getting, Leg
 from muster.execution.skills import Twist2D
 from muster.ros.base import names, qos
+from muster.ros.base.action_client import ActionClient
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.nodes import also_publishes

@@ -14,7 +14,6 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from rclpy.action import ActionClient
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 from rclpy.node import Node
 
@@ -35,6 +34,7 @@ from muster.execution.piloted import Piloting, piloted_skills
 from muster.execution.skills import SkillFactory
 from muster.ros.base import names
 from muster.ros.base import robot_parameters as parameters
+from muster.ros.base.action_client import ActionClient
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.parameters import declare, number, switch, text, texts

@@ -132,6 +132,7 @@ class FileCheck:
         if needs is None:
             return
         self._scan = None
+        self.unknown.forget_unused()
         if (text := _listed([line for _, line in needs])) != self._of_tasks:
             self._of_tasks = text
             advice = 'Restore that and restart, or cancel the task'

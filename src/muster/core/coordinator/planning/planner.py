@@ -60,6 +60,8 @@ from muster.core.types import (
 )
 
 REMEMBERED = 1024
+"""Attempts that are known to have been checked."""
+LEAST_WORKS = 128
 """Tasks that are kept in the form that planners read, before it is seen which of them are over."""
 
 
@@ -80,7 +82,7 @@ class Planner:
         self._own = own
         self._works: dict[TaskId, tuple[Task, Work]] = {}
         """What tasks are to planners, which stays while they do not change."""
-        self._most_works = REMEMBERED
+        self._most_works = LEAST_WORKS
         self._effort: tuple[object, tuple[float, float, Pose2D]] | None = None
         """Of the running task, and what it was worked out from."""
         self._unknown = UnknownWork(config)
@@ -345,7 +347,8 @@ class Planner:
                 self._works = {
                     key: one for key, one in self._works.items() if tasks.get(key) is one[0]
                 }
-                self._most_works = max(REMEMBERED, 2 * len(self._works))
+                self._most_works = max(LEAST_WORKS, 2 * len(self._works))
+                self._unknown.forget_unused()
             known = self._works[task.id] = task, work_of(self._ledger.promoted(task))
         return known[1]
 

@@ -33,17 +33,23 @@ class UnknownWork:
         self._config = config
         self._site_version = config.site_version
         self._results: dict[TaskId, tuple[TaskSpec, str]] = {}
+        self._older: dict[TaskId, tuple[TaskSpec, str]] = {}
 
     def of(self, task: Task) -> str:
         """The first thing that the task needs and the files lack; empty if they have all."""
         if self._site_version != self._config.site_version:
-            self._site_version, self._results = self._config.site_version, {}
-        result = self._results.get(task.id)
+            self._site_version, self._results, self._older = self._config.site_version, {}, {}
+        result = self._results.get(task.id) or self._older.get(task.id)
         if result is None or result[0] is not task.spec:
             if len(self._results) >= REMEMBERED:
                 self._results.clear()
-            result = self._results[task.id] = task.spec, self._check(task.spec)
+            result = task.spec, self._check(task.spec)
+        self._results[task.id] = result
         return result[1]
+
+    def forget_unused(self) -> None:
+        """Drop the results that nobody has asked for since the last call."""
+        self._results, self._older = {}, self._results
 
     def _check(self, spec: TaskSpec) -> str:
         config = self._config

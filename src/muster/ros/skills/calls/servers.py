@@ -15,11 +15,11 @@ from dataclasses import dataclass
 from typing import Any
 
 from action_msgs.msg import GoalStatus
-from rclpy.action import ActionClient
 from rclpy.action.client import ClientGoalHandle
 from rclpy.node import Node
 
 from muster.core.types import Outcome
+from muster.ros.base.action_client import ActionClient
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.base.work_time import WorkTime
