@@ -38,6 +38,17 @@ def test_a_named_tote_empties_the_slot_that_had_it(tmp_path, squads):
         assert task.state is TaskState.DONE and counts(team) == {'slot_1': 1, 'slot_2': 0}
 
 
+def test_a_delivery_whose_load_is_at_its_goal_takes_nothing_from_its_source(tmp_path, squads):
+    stations = {'conveyor': {'capacity': 2, 'count': 2}, 'press': {'capacity': 2}}
+    with plant(tmp_path, squads, {'A': 'conveyor', 'B': 'conveyor'}, stations) as team:
+        for _ in range(2):
+            order = team.client.submit(
+                'carry_parcel', ['conveyor', 'press'], parameters={'parcel': 'A'}
+            )
+            assert order.wait(200).state is TaskState.DONE
+            assert counts(team) == {'conveyor': 1, 'press': 1}
+
+
 def test_a_delivery_to_the_coordinates_of_a_running_machine_waits(tmp_path, squads):
     with plant(tmp_path, squads, {'T': 's1'}, {'press': {}}) as team:
         team.client.submit_mission([CYCLE], robot='r2')

@@ -283,7 +283,7 @@ def _reported(task: Task, visit: Visit) -> list[str]:
 
 
 def _assume_take(state: LedgerState, task: Task, visit: Visit) -> None:
-    if _reported(task, visit):
+    if _reported(task, visit) or _was_delivered(state, task, visit):
         return
     table, name = state.loads, visit.station
     rows = (table.rows.get(one) for one in visit.loads)
@@ -296,6 +296,16 @@ def _assume_take(state: LedgerState, task: Task, visit: Visit) -> None:
         change_stock(state, name, -1, visit.loads[0])
     else:
         take_unknown(state, name)
+
+
+def _was_delivered(state: LedgerState, task: Task, visit: Visit) -> bool:
+    """Return whether a delivery has had nothing to fetch, because its load was at its goal."""
+    step = steps_of(task.spec)[visit.step]
+    row = state.loads.outermost(named_load(step.parameters)) if step.kind == CARRY else None
+    if row is None or not row.was_moved or row.location not in (Location.STATION, Location.PLACE):
+        return False
+    goal = step.stops[-1].place
+    return row.holder in (goal, *members_of(goal, state.station_configs()))
 
 
 def _assume_put(state: LedgerState, task: Task, visit: Visit) -> None:
