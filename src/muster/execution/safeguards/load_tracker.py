@@ -49,6 +49,8 @@ HANDS_M = 0.3
 """[m] ahead of a robot at which a load that it cannot recognise is taken to be."""
 OWN_M = 0.6
 """[m] from a place within which a load is its own, even if another place is nearer."""
+WITH_LOAD_M = 0.25
+"""[m] from a load within which another one may be in it."""
 WALKING_M_S = 0.15
 """[m/s] from which a load that leaves the hands was not meant to."""
 MOST_REPORTS = 32
@@ -151,8 +153,11 @@ class LoadTracker:
         name = next((one for one in view.held if one not in self._loads), '')
         if not view.is_holding or (self._loads and not name) or self._grasp is not None:
             return False
-        metres, nearest = nearest_place(hands_of(view), loads_in_sight(view))
-        name = name or (nearest if metres < OWN_M else cargo.name)
+        seen = loads_in_sight(view)
+        metres, nearest = nearest_place(hands_of(view), seen)
+        # A part of the expected container may be nearer to the hands than the container is.
+        is_part = cargo.name in seen and separation(seen[cargo.name], seen[nearest]) < WITH_LOAD_M
+        name = name or (nearest if metres < OWN_M and not is_part else cargo.name)
         cargo = replace(cargo, name=name, is_kept=False, is_assumed=name not in view.held)
         load = self._loads[name] = _Tracked(task, cargo)
         self._report_grasp(load, view)

@@ -36,6 +36,7 @@ from muster.execution.authority import Authority
 from muster.execution.execution import Execution
 from muster.execution.safeguards.load_tracker import (
     OWN_M,
+    WITH_LOAD_M,
     LoadTracker,
     hands_of,
     loads_in_sight,
@@ -49,8 +50,6 @@ MOVERS = (PICK, DROP, CARRY)
 LOOK_S = 5.0
 """[s] for which a robot looks for a container."""
 MOST_NAMES = 4096
-WITH_LOAD_M = 0.25
-"""[m] from a load within which another one may be in it."""
 
 
 class StationGuard:

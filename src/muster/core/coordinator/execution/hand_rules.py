@@ -82,9 +82,15 @@ class HandRules:
                 at = roadmap.pose_of(step.stops[0]) if step.stops else None
                 if step.kind in (PICK, CARRY) and at and separation(at, here) < 2 * LIES_AT_M:
                     attempt = task.attempt - task.is_held
-                    name = f'{UNNAMED} of {task.id}'
+                    name = self._container_at(step.stops[0].place) or f'{UNNAMED} of {task.id}'
                     yield (
                         task.id,
                         Cargo(name, '', attempt, step.stops[0], step=index, is_kept=True),
                     )
                     return
+
+    def _container_at(self, place: str) -> str:
+        """Return the load with contents that the table has at a place, or nothing."""
+        table = self._state.replica.ledger.loads
+        rows = (*table.held_by(Location.STATION, place), *table.held_by(Location.PLACE, place))
+        return next((one.name for one in rows if table.held_by(Location.LOAD, one.name)), '')
