@@ -47,6 +47,10 @@ ONCE_FAILED = {
     1267: 'a machine was told to take the load of a robot that had left',
     327: 'the power cut of a restarted leader was called a dead spot',
     396: 'a restart after a walk without radio was not accepted as a doubt',
+    2121: 'a restarted robot took the container in its hands for a part of it',
+    2191: 'a delivery whose load lay at its goal was counted out of its source',
+    2197: 'the checker missed a delivery whose load a person took at once',
+    2251: 'the checker expected a count to follow a load that it had never named',
 }
 
 

@@ -103,6 +103,15 @@ def test_a_load_that_is_listed_at_the_wrong_place_is_noticed(tmp_path):
         team.run(12)
 
 
+def test_a_report_of_a_load_says_nothing_of_a_station_that_never_knew_its_name(tmp_path):
+    with shop(tmp_path, {'a': 'conveyor'}, {'conveyor': {'count': 1}, 'press': {}}) as team:
+        team.move_load('a', 'press')
+        team.client.report_station('press', 'full', loads=['a'])
+        team.client.find_load('a', 'press')
+        team.run(12)
+        assert team.simulation.traffic.crowd.exemptions[Exemption.UNSENSED_CHANGE] == 1
+
+
 def test_a_persons_move_is_excused_until_they_report_it(tmp_path):
     with shop(tmp_path, {'a': 'conveyor'}, {'press': {}, 'rack': {}}) as team:
         done(team, move(team, 'conveyor', 'press'))

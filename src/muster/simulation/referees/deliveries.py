@@ -81,7 +81,7 @@ class DeliveryChecker(Checker):
         """The origins of each failed or cancelled task, for the one that revives it."""
         self._moved_by: dict[str, TaskId] = {}
         self._received_at: dict[str, Pose2D] = {}
-        """Where a person has taken each load from a robot's hands."""
+        """Where a person has taken each load from a robot's hands, or from where it was put."""
         self._last_task: dict[RobotId, TaskId] = {}
         self._sightings: dict[tuple[RobotId, str], object] = {}
         """The process in which a robot has last seen a container."""
@@ -93,8 +93,10 @@ class DeliveryChecker(Checker):
         work = self._bodies[robot].work if robot else None
         if work is None and robot in self._last_task:  # The hands finish an interrupted grasp.
             self._tasks[self._last_task[robot]].origins.setdefault(name, self._parcels.poses[name])
+        # A person may take a load in the moment between its release and the skill's report.
+        was_set_down = not robot and self._moved_by.get(name) in self._tasks
         self._moved_by[name] = work.task_id if work is not None else ''
-        if work is None and self._parcels.holders_of(name):
+        if work is None and (was_set_down or self._parcels.holders_of(name)):
             self._received_at[name] = self._parcels.poses[name]
         if work is not None:
             self._received_at.pop(name, None)

@@ -17,7 +17,8 @@ A change that nobody could sense is excused until somebody could:
 - The team file, a station or a person has stated something false.
 
 Somebody could sense it once a robot holds the load, or has looked for it in vain where it
-was, and once a person has truly reported the load, or the count of the station.
+was, and once a person has truly reported the load, or the count of the station. A report of a load
+says nothing about a station that has never known its name.
 
 Counts are judged only where a scenario or a test supplies the loads. Loads that have no body in
 the simulation, such as those of a dispenser, are not judged.
@@ -87,6 +88,8 @@ class StockChecker(Checker):
             self._unsensed.grasp(move.name, before)
         if move.how in ('person', 'fall', 'slip'):
             self._unsensed.move(move.name, before, after)
+            if before and move.name not in self._run.ledger.loads.rows:
+                self._unsensed.note_unlisted(move.name, before)
         elif (body := self._bodies.get(move.robot)) is not None:
             self._unreported += 1
             self._run.agenda.after(REPORT_S, partial(self._await_report, move, body.controller))

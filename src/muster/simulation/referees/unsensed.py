@@ -15,6 +15,8 @@ class _Difference:
 
     added: set[str] = field(default_factory=set)
     removed: set[str] = field(default_factory=set)
+    unlisted: set[str] = field(default_factory=set)
+    """The removed loads that the station has counted without knowing their names."""
     overstated: int = 0
     """By how much the team file or the newest report has exceeded the true count."""
 
@@ -44,17 +46,22 @@ class UnsensedChanges:
         else:
             came.added.add(name)
 
+    def note_unlisted(self, name: str, place: str) -> None:
+        """The table did not know that a load which has moved unnoticed was at a place."""
+        self._places[place].unlisted.add(name)
+
     def grasp(self, name: str, place: str) -> None:
         """A robot has a load now. Only a named one shows which other place it has left."""
         self.loads.discard(name)
         self._places[place].added.discard(name)
 
     def locate(self, name: str) -> None:
-        """A person has truly said where a load is."""
+        """A person has truly said where a load is. That does not say where it came from."""
         self.loads.discard(name)
         for one in self._places.values():
             one.added.discard(name)
-            one.removed.discard(name)
+            if name not in one.unlisted:
+                one.removed.discard(name)
 
     def miss(self, name: str, place: str) -> None:
         """A robot has looked in vain for a load, or for any if the name is empty."""
