@@ -80,6 +80,41 @@ def test_a_robot_charges_on_order_between_its_tasks_and_only_once(team):
     assert team.pose('r1').x > 5
 
 
+def test_robots_that_are_ordered_to_one_dock_charge_one_after_the_other(team):
+    for robot in 'r1', 'r2':
+        team.swap_battery(robot, 0.85)
+    team.run(2)
+    for robot in 'r1', 'r2':
+        team.client.perform('charge_now', robot=robot)
+    full = set()
+    team.run_until(
+        lambda: full.update(x for x in ('r1', 'r2') if team.battery(x) > 0.98) or len(full) == 2,
+        timeout=120,
+    )
+
+
+def test_a_robot_that_waits_for_its_ordered_charge_leaves_work_to_others(team):
+    for robot, battery in ('r1', 0.35), ('r2', 0.7):
+        team.swap_battery(robot, battery)
+    team.run(2)
+    team.client.perform('charge_now', robot='r1')
+    team.run_until(lambda: team.battery('r1') > 0.4, timeout=60)
+    team.client.perform('charge_now', robot='r2')
+    team.run(3)
+    task = team.client.submit('go_to', ['e']).wait(200)
+    assert (task.state, task.robot) == (TaskState.DONE, 'r1')
+
+
+def test_a_dead_dock_ends_an_order_to_charge(team):
+    team.swap_battery('r1', 0.8)
+    team.power_dock('dock', False)
+    team.run(2)
+    team.client.perform('charge_now', robot='r1')
+    assert team.client.submit('go_to', ['e'], robot='r1').wait(150).state is TaskState.DONE
+    team.run(60)
+    assert team.battery('r1') < 0.8 and team.pose('r1').x > 7
+
+
 def test_an_order_to_charge_is_refused_without_the_skill(team, tmp_path):
     given = json.loads((tmp_path / 'team.yaml').read_text()) | {'skills': {'go_to': {}}}
     (tmp_path / 'other.yaml').write_text(json.dumps(given))

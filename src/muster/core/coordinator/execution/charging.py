@@ -139,6 +139,8 @@ class Charging:
         self.swap = Swap(self._motion)
         self._is_starting = True
         self._is_hungry = False
+        self._has_failed = False
+        """A dock has failed since the operator's order was last looked at."""
         self._urgent: list[TaskId] = []
         self._advice = Advice(config, ledger, self.docks)
         self._over: set[int] = set()
@@ -187,6 +189,7 @@ class Charging:
             )
             return
         rest.ended(Outcome.ROBOT_FAILED, now)
+        self._has_failed = True
         if stay.is_blocked:
             rest.extend(now + BLOCKED_REST_S)
         self._outbox.report(
@@ -204,9 +207,22 @@ class Charging:
         called away from then on. One that has enough already need not walk on to the dock."""
         stay = self._stay
         assert stay is not None, 'the robot is not charging'
-        motion, roadmap = self._motion.at(report.pace), self._team.roadmap
         enough = max(stay.enough, self._advice.at_least)
-        pose = report.pose if report.battery > enough and not motion.swap_s else stay.pose
+        pose = report.pose if report.battery > enough and not self._motion.swap_s else stay.pose
+        return self._outlook_after(report, pose, enough, _task_id(stay.dock))
+
+    def ordered_outlook(self, report: RobotReport) -> Outlook | None:
+        """When a robot that waits to charge on an operator's order will be free, if it does."""
+        if not (self._advice.ordered and (dock := self.docks.soonest(report))):
+            return None
+        after = self._outlook_after(report, self._team.roadmap.places[dock], self._advice.ordered)
+        queue_s = self.docks.ahead(dock) * self._motion.fill_s
+        return msgspec.structs.replace(after, free_in_s=after.free_in_s + queue_s)
+
+    def _outlook_after(
+        self, report: RobotReport, pose: Pose2D, enough: float, task_id: TaskId = ''
+    ) -> Outlook:
+        motion, roadmap = self._motion.at(report.pace), self._team.roadmap
         metres = roadmap.distance(report.pose, pose)
         way_s = 0.0 if math.isinf(metres) else metres / max(motion.speed, 1e-3)
         level = max(0.0, report.battery - way_s * motion.walking_w / motion.battery_j)
@@ -214,15 +230,20 @@ class Charging:
         charge_s = missing * motion.battery_j / motion.charge_w
         if motion.swap_s:
             charge_s, missing = motion.swap_s, 1.0 - level
-        task_id = _task_id(stay.dock)
         return Outlook(pose, round(way_s + charge_s, 2), round(level + missing, 4), task_id)
 
     def follow(self, orders: OwnOrders, report: RobotReport) -> None:
-        """Take an operator's order to charge, and end it once the battery is full."""
-        target = FULL * self._motion.charge_to
-        if orders.must_charge and (report.battery >= target or not report.is_battery_known):
+        """Take an operator's order to charge. It ends once the battery is full or the last dock
+        has failed, and it holds no work back while no dock can be tried."""
+        target, has_failed = FULL * self._motion.charge_to, self._has_failed
+        self._has_failed, self._advice.ordered = False, 0.0
+        if not orders.must_charge:
+            return
+        is_hopeless = not report.is_battery_known or (has_failed and self.docks.trouble(report))
+        if report.battery >= target or is_hopeless:
             orders.end_charge()
-        self._advice.ordered = target if orders.must_charge and self.docks.can_charge else 0.0
+        elif self._stay is not None or self.docks.soonest(report):
+            self._advice.ordered = target
 
     def consider(
         self,
@@ -485,7 +506,8 @@ class Charging:
         if self._advice.has_ended:
             self._is_hungry = False
             return 'it has enough, and work is expected'
-        can_spare = stay.is_for_work or report.battery >= PLENTY
+        # A robot that was ordered to charge would only queue again.
+        can_spare = (stay.is_for_work or report.battery >= PLENTY) and not self._advice.ordered
         if turn.standing is Standing.IN_THE_WAY or (
             turn.standing is Standing.AWAITED and can_spare
         ):

@@ -205,7 +205,8 @@ class WorkState:
         if running is not None and running.is_charging:
             outlook = self.charging.outlook(self.report)
         else:
-            outlook = self.planner.outlook(self.report, running)
+            ordered = self.charging.ordered_outlook(self.report) if running is None else None
+            outlook = ordered or self.planner.outlook(self.report, running)
         return replace(outlook, is_held_up=True) if self.hold_up.reason else outlook
 
     def model(self) -> RobotModel:

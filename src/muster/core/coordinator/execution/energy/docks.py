@@ -92,14 +92,14 @@ class Docks:
         delays = {}
         for dock in self.within_reach(report):
             way_s = roadmap.distance(report.pose, roadmap.places[dock]) / motion.speed
-            turns = self._ahead(dock) + self._rests[dock].failures
+            turns = self.ahead(dock) + self._rests[dock].failures
             delays[dock] = max(way_s, turns * motion.fill_s)
         return min(delays, key=lambda dock: (delays[dock], dock), default='')
 
     def has_free(self, report: RobotReport) -> bool:
         """Whether the robot can reach a free dock that has not failed it."""
         left = self.charge_on_arrival(report, report.pose, report.battery)
-        return any(left[x] > 0 and not (self._rests[x].failures or self._ahead(x)) for x in left)
+        return any(left[x] > 0 and not (self._rests[x].failures or self.ahead(x)) for x in left)
 
     def trouble(self, report: RobotReport) -> str:
         """Why no dock is likely to charge the robot; empty if one is."""
@@ -115,6 +115,7 @@ class Docks:
             return ''
         return f'it could not charge at {", ".join(failed)}' if failed else 'it can reach no dock'
 
-    def _ahead(self, dock: str) -> int:
+    def ahead(self, dock: str) -> int:
+        """The number of robots that have a dock before this one."""
         queue = self._ledger.queues().get(dock, ())
         return queue.index(self._me) if self._me in queue else len(queue)
