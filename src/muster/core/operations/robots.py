@@ -164,7 +164,8 @@ ROWS = (
             '{robot}: it finishes its task, charges, and then works again',
             'Have ROBOT charge as soon as it has finished its current task.\n\n'
             'It charges up to `charge_to`, and meanwhile begins only tasks that are urgent, have '
-            'a deadline or have partners. A restart of the robot ends the order.',
+            'a deadline or have partners. The order ends if the robot is within 1 % of that, '
+            'restarts, or has failed at every dock.',
         ),
     ),
     _order(
@@ -202,7 +203,8 @@ ROWS = (
             '{robot} stops for you; `muster assist retry {robot}` lets it resume',
             'Stop ROBOT in its task, so that you can drive it.\n\n'
             'The robot keeps the task, and opens a request for help that you have taken. It first '
-            'finishes a `once` step. `muster assist retry` lets it resume.',
+            "finishes a `once` step, and may set its load down where that is in nobody's way. "
+            '`muster assist retry` lets it resume.',
         ),
     ),
     Operation(

@@ -22,6 +22,7 @@ from functools import cache
 
 from msgspec import structs
 
+from muster.core.coordinator.base.config import DRIVE
 from muster.core.coordinator.base.events import Load
 from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.coordinator.execution.unloading import LET_GO, SET_DOWN
@@ -164,7 +165,8 @@ class LoadKeeper:
             self.load = Load(is_misplaced, needs_drop=view.has_own_hands)
             return step
         is_at_work = bool(task) and step.outcome is None and not task.startswith(ERRANDS)
-        if is_in_lift and not (is_at_work and self._is_at_last_stop(execution, view.pose)):
+        is_riding = is_in_lift and not (is_at_work and self._is_at_last_stop(execution, view.pose))
+        if is_riding or (is_at_work and _is_taken_over(execution)):
             self.load = Load(True, True)
             self._headway.update(view.pose, view.now_s, restart=True)
             return replace(step, grip=None)
@@ -241,6 +243,11 @@ class LoadKeeper:
         at = self._places.get(stops[-1].place, stops[-1].pose)
         goal = Pose2D(at.x, at.y, 0.0, self._world.level_of(at.level))
         return separation(here, goal) < AT_STOP_M
+
+
+def _is_taken_over(execution: Execution | None) -> bool:
+    """An operator may stop a robot in a doorway, so it keeps a load that it still holds."""
+    return execution is not None and execution.spec.kind == DRIVE and execution.spec.keeps_load
 
 
 def _has_moved(since: Pose2D, view: BodyView) -> bool:

@@ -264,6 +264,7 @@ class Help:
                 kind=DRIVE,
                 parameters=json.dumps({'by': person, 'speed': self._rules.drive_speed}),
                 first_step=max(self.request.step - 1, 0),
+                keeps_load=self.request.cause == TAKEN_OVER,
             )
             self._outbox.start(StartTask(running.task_id, running.attempt, spec, self.repeat))
 
