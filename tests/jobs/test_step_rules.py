@@ -100,6 +100,19 @@ def test_a_takeover_fetches_the_part_and_does_not_press_it_again(tmp_path, squad
         assert (plant.worked, plant.place_of('part')) == (['press'], 'slot_1')
 
 
+def test_the_alert_of_an_unknown_outcome_names_the_values_that_later_steps_need(tmp_path):
+    with Plant(tmp_path) as plant:
+        when = {'step': 'gauge', 'value': 'millibar', 'above': 2}
+        steps = [work('read', 'press', s=8, once=True, name='gauge'), work('vent', when=when)]
+        order = plant.client.submit_mission(steps)
+        plant.run_until(lambda: plant.log)
+        plant.restart_robot_of(order)
+        assert 'millibar' in plant.alert('outcome_unknown').text
+        plant.client.perform('confirm', task_id=order.id, step='1', values={'millibar': 3})
+        plant.finish(order)
+        assert plant.worked == ['read', 'vent']
+
+
 @pytest.mark.parametrize(
     ('squads', 'outcome', 'worked'),
     [

@@ -80,6 +80,16 @@ def value_of(reference: str, steps: Sequence[Step], result: TaskResult | None) -
     return value
 
 
+def values_needed(steps: Sequence[Step], index: int) -> list[str]:
+    """Return the values of a step without which a later one fails."""
+    references = []
+    for step in steps[index + 1 :]:
+        references += [f'{x.step}.{x.value}' for x in step.when if x.value and x.exists is None]
+        references += step.inputs.values()
+    parts = (one.partition('.') for one in references)
+    return sorted({path for name, _, path in parts if path and find_step(steps, name) == index})
+
+
 def _index(steps: Sequence[Step], reference: str) -> int:
     if (index := find_step(steps, reference)) is None:
         raise MissingValueError(f'there is no step {reference}')

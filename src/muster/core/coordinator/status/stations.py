@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator
 from msgspec.structs import replace
 
 from muster.core.alerts import Subject
+from muster.core.conditions import values_needed
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.geometry import segments, to_segment
 from muster.core.floor.messages import Hold
@@ -253,6 +254,8 @@ def _about_outcome(task: Task) -> Line:
         f'find out, and run `muster confirm {task.id} --step {index + 1} --outcome done`, '
         '`repeat` or `failed`'
     )
+    if needed := values_needed(steps, index):
+        text += f'; `done` needs `--values` with {", ".join(needed)}, which later steps use'
     if steps[index].command:
         text += '; before `repeat`, make sure that the machine no longer has the first request'
     labels = {'done': 'It was done', 'repeat': 'It was not done: run it', 'failed': 'Give it up'}
