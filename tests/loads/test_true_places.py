@@ -3,6 +3,7 @@
 
 """Whole teams whose orders, tables and robots disagree about where a load is."""
 
+import json
 from dataclasses import replace
 
 import pytest
@@ -47,6 +48,34 @@ def test_a_delivery_whose_load_is_at_its_goal_takes_nothing_from_its_source(tmp_
             )
             assert order.wait(200).state is TaskState.DONE
             assert counts(team) == {'conveyor': 1, 'press': 1}
+
+
+def test_a_robot_that_is_taken_over_in_a_doorway_keeps_its_load(tmp_path, squads):
+    file, world = write_plant(tmp_path, squads), tmp_path / 'world.yaml'
+    walls = [{'start': [2, y], 'end': [2, 5 * y]} for y in (-0.6, 0.6)]
+    world.write_text(json.dumps(json.loads(world.read_text()) | {'walls': walls}))
+    with VirtualTeam(file, loads={'T': 'conveyor'}, strict=True) as team:
+        order = team.client.submit('carry_parcel', ['conveyor', 'slot_1'], robot='r1')
+        team.run_until(lambda: is_near(team, 'T', 2, 0))
+        team.client.perform('take_control', robot='r1')
+        team.run(25)
+        assert team.locate_load('T').carrier == 'r1' and is_near(team, 'T', 2, 0)
+        team.client.perform('help_retry', robot='r1')
+        assert order.wait(100).state is TaskState.DONE and team.locate_load('T').place == 'slot_1'
+
+
+def test_a_mission_that_is_revived_on_its_last_leg_is_done(tmp_path, squads):
+    legs = [step('pick', 's1'), step('drop', 'press'), step('pick', 'press'), step('drop', 'n2')]
+    with plant(tmp_path, squads, {'T': 's1'}, {'press': {}}) as team:
+        order = team.client.submit_mission(legs)
+        team.run_until(
+            lambda: team.locate_load('T').pose.x > 6 or team.locate_load('T').pose.y > 2
+        )
+        order.cancel()
+        team.run(10)
+        heir = team.client.perform('revive', task_id=order.id).task_id
+        assert team.client.wait(heir, 100).state is TaskState.DONE
+        assert team.locate_load('T').place == 'n2'
 
 
 def test_a_delivery_to_the_coordinates_of_a_running_machine_waits(tmp_path, squads):

@@ -13,8 +13,8 @@ import msgspec
 
 from muster.core.ledger.task import Task
 from muster.core.loads import LIES_AT_M, delivered_by, is_needless_drop, named_load
-from muster.core.missions import CLEANUP_OF, as_asked
-from muster.core.types import Pose2D, RobotId, Step, TaskState, separation
+from muster.core.missions import CLEANUP_OF, REVIVES, as_asked
+from muster.core.types import Pose2D, RobotId, Step, TaskId, TaskState, separation
 from muster.invariants.verdict import Offence, Verdict
 
 LATE_S = 1.0
@@ -95,9 +95,12 @@ class DeliveryLog:
         """Check the tasks that are done. A named load must have lain at its goal. Any other
         delivery needs an arrival from its source that no other delivery has used."""
         offences, checked, used = [], 0, set[_Rest]()
+        tasks, began_at = sorted(tasks, key=lambda one: one.submitted_at), dict[TaskId, float]()
+        for task in tasks:  # The work of a revived task has begun with the one that it revives.
+            began_at[task.id] = began_at.get(task.spec.labels.get(REVIVES, ''), task.submitted_at)
         done = (task for task in tasks if task.state is TaskState.DONE)
         for task in sorted(done, key=lambda one: one.ended_at):
-            start, end = task.submitted_at - LATE_S, task.ended_at + LATE_S
+            start, end = began_at[task.id] - LATE_S, task.ended_at + LATE_S
             rests = [one for one in self._rests if one.until >= start and one.since <= end]
             if not any(step.is_handed_over for step in task.spec.steps):
                 rests = [one for one in rests if not one.load.carriers]

@@ -77,8 +77,8 @@ class DeliveryChecker(Checker):
         self._parcels = run.terrain.parcels
         self._parcels.on_taken = self._taken
         self._tasks: defaultdict[TaskId, _Seen] = defaultdict(_Seen)
-        self._undone: dict[TaskId, dict[str, Pose2D]] = {}
-        """The origins of each failed or cancelled task, for the one that revives it."""
+        self._undone: defaultdict[TaskId, _Seen] = defaultdict(_Seen)
+        """The origins and deliveries of each failed or cancelled task, for its revival."""
         self._moved_by: dict[str, TaskId] = {}
         self._received_at: dict[str, Pose2D] = {}
         """Where a person has taken each load from a robot's hands, or from where it was put."""
@@ -163,7 +163,9 @@ class DeliveryChecker(Checker):
             seen = self._tasks.pop(task.id)
             faults, drops = seen.faults, seen.drops
             if task.state is not TaskState.DONE:
-                self._undone[task.id] = self._origins(task, seen) | self._undone.get(task.id, {})
+                undone, revived = self._undone[task.id], self._revived_by(task)
+                undone.origins = seen.origins | revived.origins | undone.origins
+                undone.delivered |= seen.delivered | revived.delivered
             else:
                 self._run.shared.bites.update(['deliveries checked'] * (len(faults) + len(drops)))
                 if wrong := '; '.join(filter(None, faults.values())):
@@ -171,8 +173,8 @@ class DeliveryChecker(Checker):
                 if wrong := '; '.join(filter(None, [*drops.values(), *seen.further.values()])):
                     self._report(task.id, f'{task.id} is done, but {wrong}')
 
-    def _origins(self, task: Task, seen: _Seen) -> dict[str, Pose2D]:
-        return seen.origins | self._undone.get(task.spec.labels.get(REVIVES, ''), {})
+    def _revived_by(self, task: Task) -> _Seen:
+        return self._undone[task.spec.labels.get(REVIVES, '')]
 
     def _faults(self, task: Task, index: int, goal: Pose2D, body: KinematicBody) -> Iterator[str]:
         parcels, seen, spec = self._parcels, self._tasks[task.id], task.spec
@@ -190,10 +192,10 @@ class DeliveryChecker(Checker):
             name = ordered_load(steps[pick]) if knows_names else ''
             source = None if is_inherited else seen.sources[pick]
             origins = {x: parcels.poses[x] for x in there if x in parcels.poses}
-            origins |= self._origins(task, seen)
+            origins |= seen.origins | self._revived_by(task).origins
             came = ((x, LoadState(at)) for x, at in origins.items())
             wanted = own_loads(name, source, came, self._run.pose_error_m)
-            wanted.update(() if name else seen.delivered)
+            wanted.update(() if name else seen.delivered | self._revived_by(task).delivered)
             if arrived := sorted(wanted & there):
                 there.remove(arrived[0])
                 seen.delivered.add(arrived[0])
