@@ -51,6 +51,8 @@ ONCE_FAILED = {
     2191: 'a delivery whose load lay at its goal was counted out of its source',
     2197: 'the checker missed a delivery whose load a person took at once',
     2251: 'the checker expected a count to follow a load that it had never named',
+    2346: 'a task could not take two loads out of a station that was overfull',
+    2385: "a load in a teammate's hands was booked into the station beside it",
 }
 
 

@@ -166,7 +166,8 @@ class StationGuard:
         is_held = target in view.held or self._tracker.is_in_hands(target)
         at = None if is_held or (view.is_holding and not view.held) else view.objects.get(target)
         if at is not None and (station := self.barred_at(at)):
-            self._tracker.report_finding(work, LoadEvent.SEEN, target, station)
+            if not _is_beside_teammate(at, view):
+                self._tracker.report_finding(work, LoadEvent.SEEN, target, station)
             return self._bar(work, LoadEvent.BARRED_TAKE, station)
         if work.spec.kind == PICK or not (view.is_holding and work.spec.stops):
             return None
@@ -245,7 +246,7 @@ class StationGuard:
             if name not in unseen
             and not self._tracker.is_in_hands(name)
             and _lies_in(at, station, self._tracker.places)
-            and all(separation(at, other) > OWN_M for other in view.neighbours)
+            and not _is_beside_teammate(at, view)
         ]
 
     def _without_container(self, work: Execution, box: str, place: str, now: float) -> SkillStep:
@@ -398,6 +399,11 @@ def _one_of_each_heap(names: list[str], seen: Mapping[str, Pose2D]) -> list[str]
         if all(separation(seen[name], seen[other]) > WITH_LOAD_M for other in firsts):
             firsts.append(name)
     return firsts
+
+
+def _is_beside_teammate(at: Pose2D, view: BodyView) -> bool:
+    """A load there may be in somebody's hands."""
+    return any(separation(at, other) <= OWN_M for other in view.neighbours)
 
 
 def _lies_in(at: Pose2D, station: str, places: Mapping[str, Pose2D]) -> bool:

@@ -201,7 +201,7 @@ class ClaimTable:
         own = [one for one in earlier if one.station == name]
         needs = _peak([*own, replace(visit, is_counted=False)], visit.action)
         if visit.action == 'take':
-            free = station.available - self._strays(name, visit)
+            free = station.available + station.surplus - self._strays(name, visit)
         else:
             free = min(station.room, station.config.capacity - sum(map(_deposited, others)))
         if needs and needs > free - sum(_peak(one, visit.action) for one in others):
