@@ -78,6 +78,16 @@ def test_a_mission_that_is_revived_on_its_last_leg_is_done(tmp_path, squads):
         assert team.locate_load('T').place == 'n2'
 
 
+def test_a_station_that_is_reported_overfull_stays_full_until_all_has_left(tmp_path, squads):
+    with plant(tmp_path, squads, {'A': 'press', 'B': 'press'}, {'press': {}}) as team:
+        team.client.report_station('press', 'full', loads=['A', 'B'])
+        for load, goal, left in ('A', 'conveyor', 1), ('B', 'bin', 0):
+            order = team.client.submit(
+                'carry_parcel', ['press', goal], parameters={'parcel': load}
+            )
+            assert order.wait(200).state is TaskState.DONE and counts(team) == {'press': left}
+
+
 def test_a_delivery_to_the_coordinates_of_a_running_machine_waits(tmp_path, squads):
     with plant(tmp_path, squads, {'T': 's1'}, {'press': {}}) as team:
         team.client.submit_mission([CYCLE], robot='r2')

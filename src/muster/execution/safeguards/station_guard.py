@@ -13,6 +13,7 @@ The ledger knows nothing of the hands of any other skill, unless the step names 
 
 from __future__ import annotations
 
+import cmath
 import math
 from collections.abc import Mapping
 
@@ -49,6 +50,8 @@ MOVERS = (PICK, DROP, CARRY)
 """The kinds of work for which the ledger claims stations."""
 LOOK_S = 5.0
 """[s] for which a robot looks for a container."""
+BRAKING_S = 1.0
+"""[s] of its present velocity that a body may still cover while its hands open."""
 MOST_NAMES = 4096
 
 
@@ -117,7 +120,9 @@ class StationGuard:
         """Return whether a load that was given up must not be set down here."""
         if not self._rules.stations or view.is_fallen:
             return False
-        if not (name := self._station_at(at := hands_of(view))):
+        at = hands_of(view)
+        at = at if self._station_at(at) else _after_braking(at, view)
+        if not (name := self._station_at(at)):
             return False
         # A part that is meant for a container has no claim on the station's room.
         is_for_container = bool(self._access.container) and name in self._admitted
@@ -386,6 +391,12 @@ class StationGuard:
         needs_lease = self._work is not None and self._work.spec.exclusive
         if is_over and needs_lease and not self._authority.has_lease(now):
             self._admitted, self._sources = set(), set()
+
+
+def _after_braking(hands: Pose2D, view: BodyView) -> Pose2D:
+    """Return where the hands may be once a body that still moves has come to rest."""
+    slide = BRAKING_S * complex(view.velocity.vx, view.velocity.vy) * cmath.rect(1, view.pose.yaw)
+    return Pose2D(hands.x + slide.real, hands.y + slide.imag, 0.0, hands.level)
 
 
 def _on_level(at: Pose2D, here: Pose2D) -> Pose2D:

@@ -92,7 +92,7 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
         valid_until=request.valid_s and at + request.valid_s,
         valid_s=request.valid_s,
         misses=old.misses if available and not is_checked else 0,
-        surplus=0 if room else old.surplus,
+        surplus=0 if room else max(old.surplus, _stated_surplus(state, old, request)),
         emptied_at=at if is_checked and not available else old.emptied_at,
     )
     if state.all_have(Feature.LONG_RUNS):
@@ -108,6 +108,12 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
     accepted = accept(state, request.request_id, '', _station_change(request.name, new))
     is_renewal = (old.state, old.count, old.reason) == (new.state, new.count, new.reason)
     return Applied(response=accepted.response) if is_renewal else accepted
+
+
+def _stated_surplus(state: LedgerState, station: Station, report: ReportStation) -> int:
+    """Return by how many loads a report exceeds the capacity. It may be negative."""
+    count = len(report.loads or ()) if report.count is None else report.count
+    return count - station.config.capacity if state.all_have(Feature.LOAD_MOVES) else 0
 
 
 def _only_renews(old: Station, new: Station, report: ReportStation) -> bool:
