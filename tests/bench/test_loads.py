@@ -53,6 +53,7 @@ ONCE_FAILED = {
     2251: 'the checker expected a count to follow a load that it had never named',
     2346: 'a task could not take two loads out of a station that was overfull',
     2385: "a load in a teammate's hands was booked into the station beside it",
+    2390: 'a station was reported empty while hands opened over it',
     2963: 'a braking robot let go of its load at the edge of a full station',
 }
 

@@ -155,6 +155,7 @@ class LoadKeeper:
         if not view.is_holding:
             if is_owed:
                 self.tracker.give_up(view, names_places=not self._is_bare)
+            self.tracker.confirm_left(view, self._authority.hands.stations)
             self.load, self._opens_until = Load(), -math.inf
             return step
         is_closed = self.stations.closed_for_release(view)

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import math
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
 from msgspec.structs import replace
@@ -92,6 +92,8 @@ class LoadTracker:
         self.reports: tuple[tuple[TaskId, Cargo], ...] = ()
         self._loads: dict[str, _Tracked] = {}
         self._handed_over: list[_Tracked] = []
+        self._given_up: dict[str, _Tracked] = {}
+        """The loads that were reported as left, while the hands have yet to open."""
         self._taken_by: Execution | None = None
         self._grasp: _Grasp | None = None
         self._was_closing = False
@@ -283,9 +285,19 @@ class LoadTracker:
 
     def give_up(self, view: BodyView, names_places: bool) -> None:
         """Record all loads as left where they are."""
-        for load in self._loads.values():
+        for name, load in self._loads.items():
             if not load.is_released:
                 self._leave(load, view, self.places if names_places else {})
+                self._given_up |= {name: load} if view.is_holding else {}
+
+    def confirm_left(self, view: BodyView, stations: Collection[str]) -> None:
+        """The hands have opened. A station may have been reported without their load meanwhile."""
+        while self._given_up:
+            name, load = self._given_up.popitem()
+            left, at = load.cargo, view.objects.get(name)
+            if at and left.place in stations and nearest_place(at, self.places)[1] == left.place:
+                seen = Cargo(name, '', left.attempt, Stop(), step=left.step, number=left.number)
+                self._report(_Tracked(load.task, seen), LoadEvent.SEEN, at, left.place)
 
     def finish(self, last: SkillStep, view: BodyView, execution: Execution) -> None:
         """Record what a step that has ended has delivered, or has looked for in vain."""
