@@ -71,9 +71,9 @@ from muster.runtime.backup.generation import (
     write_generation,
 )
 from muster.runtime.backup.ledger_copies import LedgerCopies
-from muster.runtime.ended_terms import EndedTerms
 from muster.runtime.processes.addresses import LOOPBACK
 from muster.runtime.searcher import Searcher
+from muster.runtime.spare_memory import SpareMemory
 from muster.runtime.storage import reserve
 from muster.runtime.storage.afresh import open_afresh, place_of_log
 from muster.runtime.storage.archive import FILE_NAME
@@ -155,7 +155,7 @@ class Driver:
         self.refusal = ''
         """Why the process must end: a restore has superseded its data."""
         self._folder = log_folder.parent
-        self._ended_terms = EndedTerms()
+        self._spare_memory = SpareMemory()
         self._undecided = 0
         """How many restored tasks its alert has counted."""
         self._node = node
@@ -378,7 +378,7 @@ class Driver:
                 machine.coordinator.watch,
                 *(x.directorate for x in machine.stations.values()),
             )
-            self._ended_terms.look(sum(one is not None for one in leads), now.steady)
+            self._spare_memory.look(sum(one is not None for one in leads), now.steady)
             if self._mail.generation:
                 self._watch_restored_tasks(machine)
             if machine.peers != self._peers:

@@ -6,7 +6,9 @@
 import gc
 import weakref
 
-from muster.runtime.ended_terms import EndedTerms
+import psutil
+
+from muster.runtime.spare_memory import SpareMemory
 
 
 class Term:
@@ -15,7 +17,7 @@ class Term:
 
 
 def test_a_term_is_freed_once_the_election_after_it_is_over():
-    terms, kept = EndedTerms(), []
+    terms, kept = SpareMemory(), []
     gc.disable()
     try:
         term = weakref.ref(Term())
@@ -25,3 +27,14 @@ def test_a_term_is_freed_once_the_election_after_it_is_over():
     finally:
         gc.enable()
     assert kept == [True, True, True, True, False]
+
+
+def test_what_was_freed_in_the_middle_of_the_heap_returns_to_the_system():
+    memory, process = SpareMemory(), psutil.Process()
+    memory.look(0, 0.0)
+    blocks = [b'x' * (50_000 + n) for n in range(2000)]
+    kept = blocks[::100]
+    del blocks
+    before = process.memory_info().rss
+    memory.look(0, 61.0)
+    assert kept and before - process.memory_info().rss > 50e6
