@@ -30,10 +30,26 @@ CLIENT = {
     'Arguments': ('client.models.WorkOptions', 'client.models.StepModel'),
     'Results': (
         'core.ledger.task.Task',
+        'core.types.TaskResult',
         'core.types.Response',
+        'core.coordinator.status.explanation.Explanation',
         'core.ledger.history.Event',
         'client.transport.EventPage',
         'client.transport.Status',
+        'core.coordinator.base.views.TeamView',
+        'core.coordinator.base.views.RobotView',
+        'core.services.vehicles.types.messages.VehicleView',
+        'client.transport.Alert',
+        'client.incidents.Incident',
+        'core.stations.StationStatus',
+        'core.ledger.loads.table.LoadRecord',
+        'core.types.ScheduleStatus',
+        'core.types.SavedJob',
+        'runtime.site_listing.PlaceRecord',
+        'runtime.site_listing.SkillRecord',
+        'client.transport.Closure',
+        'client.sites.SiteRecord',
+        'client.sites.SiteChange',
         'client.transport.StopReport',
         'core.types.HelpRequest',
         'client.transport.DriveState',
@@ -67,7 +83,7 @@ SKILL_INTERFACE = {
     'Policies': ('skills.policy.player.PolicyPlayer', 'execution.policy_link.JointCommand'),
 }
 VIRTUAL_TEAM = {'The class': ('testing.team.VirtualTeam', 'testing.team.TrueLoad')}
-FIELDS_ONLY = {'WorkOptions', 'StepModel', 'Task', 'TaskSpec', 'Stop', 'Parameter'}
+FIELDS_ONLY = {'WorkOptions', 'StepModel', 'Task', 'TaskResult', 'TaskSpec', 'Stop', 'Parameter'}
 """Their methods are for muster's own use."""
 MESSAGES = {
     'Task': 'msg/Task.msg',
