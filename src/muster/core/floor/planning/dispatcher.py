@@ -277,7 +277,9 @@ class Dispatcher:
         is still on that walk. Its skill would only go on asking for the other robot's floor."""
         trip, other = walker.trip, self._walkers.get(walker.waits_for)
         if walker.is_deadlocked and other is not None and not trip.gives_way:
-            self.clear_way(other, other.path)
+            # A robot that only makes room reports no path, and follows its plan.
+            steps = self._table.plans[other.name]
+            self.clear_way(other, other.path or [steps[0].a, *(step.b for step in steps)])
             trip.gives_way = True
         plan = self._table.plans[walker.name]
         trip.gives_way &= plan[0].a != plan[-1].b
