@@ -29,6 +29,7 @@ from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.execution.energy.last_stop import NEARLY_EMPTY
 from muster.core.coordinator.execution.errands import Errands
 from muster.core.coordinator.execution.evacuation import EVACUATING
+from muster.core.coordinator.execution.right_of_way import BLOCKED_INSIDE
 
 PAUSED = 'the team is paused'
 
@@ -43,6 +44,7 @@ class Activity(enum.Enum):
     CYCLE = 'stands while a machine performs a step of its mission'
     RETREAT = 'walks back into radio coverage'
     CROSSING = 'begins nothing, because it would not hear of a cancellation'
+    TURN_BACK = 'ends its work, because a teammate that waits in the same zone blocks it'
     STEP_ASIDE = 'lets a teammate pass during an evacuation'
     DOCKED = 'charges at a dock'
     HELP = 'waits for a person, or is driven by one'
@@ -105,7 +107,19 @@ ACTIVITIES = (
     Row(Activity.CYCLE, Errands.awaits_machine, holds=True),
     Row(Activity.RETREAT, lambda x: x.state.whereabouts.is_retreating, holds=True),
     Row(Activity.CROSSING, lambda x: x.is_crossing, holds=True),
-    Row(Errand.WAY_OUT, Errands.must_leave_zone, Errands.leave_zone, holds=True),
+    Row(
+        Errand.WAY_OUT,
+        Errands.must_leave_zone,
+        Errands.leave_zone,
+        holds=True,
+        reason_to_end=lambda x, _: x.way.reason_to_end_way_out(),
+    ),
+    Row(
+        Activity.TURN_BACK,
+        lambda x: x.way.must_turn_back,
+        interrupts=lambda x: BLOCKED_INSIDE,
+        spares=(Activity.HELP, Activity.ONCE),
+    ),
     Row(
         Errand.SET_DOWN,
         lambda x: x.unloading.is_busy,

@@ -339,6 +339,8 @@ class Performer:
         people_go_first = self._config.people is not None and self._errands.is_alarmed()
         self._way.permit(may_retreat, must_return, people_go_first)
         hold = self._stations.standstill(self.state.report.pose)
+        if self.state.running is not None and self.waiting.is_blocked_by_teammate:
+            self._way.note_blocked(self.state.running, work_now)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease, hold)
         at_gate = self._gate.wait if self.state.running is not None else None
         self.waiting.tick(self._way.standstill or at_gate, now)

@@ -21,9 +21,14 @@ withdrawal of permission. The first report alone could be older than the permiss
 
 A robot that finds itself in a zone it does not hold, for example after a restart, stands still and
 moves to the front of the zone's queue. A holder that has not yet entered yields to it.
+
+Two robots can be inside at once, as when a pair sets its load down there. If the one that waits
+blocks the holder, the holder ends its work and steps out, on the other side if it must.
 """
 
 from __future__ import annotations
+
+import math
 
 from msgspec.structs import replace
 
@@ -39,12 +44,14 @@ from muster.core.ledger.commands import FreeResources, ReserveResources
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import ZONE, Reservation
 from muster.core.ledger.task import Task
+from muster.core.progress.recovery import STALL_S
 from muster.core.queues import Urgency
 from muster.core.types import Pose2D, Standing, TaskId
 from muster.core.waits import Wait
 
 FIRST = 255
 """Priority of a robot on its way to a dock, say: as that of the most urgent task."""
+BLOCKED_INSIDE = 'a teammate blocks its way through a zone'
 
 
 class RightOfWay:
@@ -71,6 +78,13 @@ class RightOfWay:
         """The newest attempt during which the body was in a zone."""
         self._over: set[int] = set()
         """Reservations that were given back, though the ledger still shows them."""
+        self.must_turn_back = False
+        """A robot that waits in the same zone has blocked this one's work."""
+        self._refuge: Pose2D | None = None
+        """The goal of the newest way out of the zone that the body is in, unless it is barred."""
+        self._barred_refuge: Pose2D | None = None
+        """One that lies behind a robot which waits in that zone."""
+        self._set_out_at = -math.inf
         self._ways_made = 0
         """Counts on with the numbers of reservations, for the body may know some from a life in
         another squad."""
@@ -82,6 +96,8 @@ class RightOfWay:
             # The body still goes by an earlier version of the site.
             whereabouts = replace(whereabouts, zone='', is_inside=False)
         before, self._seen = self._seen, whereabouts
+        if not whereabouts.is_inside:
+            self.must_turn_back, self._refuge, self._barred_refuge = False, None, None
         return whereabouts != before
 
     def site_changed(self) -> None:
@@ -199,7 +215,7 @@ class RightOfWay:
         zone = self._seen.zone
         if not self._seen.is_inside:
             return False
-        if next_task is None or next_task.awaits_others:
+        if next_task is None or next_task.awaits_others or self.must_turn_back:
             return True
         stops = next_task.spec.stops
         pose = self._config.roadmap.pose_of(stops[0]) if stops else None
@@ -216,9 +232,32 @@ class RightOfWay:
         if self._seen.is_riding:  # the nearest refuge is on the level where the ride ends
             return None
         self._ways_made = max(self._ways_made + 1, mine.number)
-        distance = self._config.roadmap.distance
-        refuge = min(self._config.zones.refuges(zone), key=lambda spot: distance(here, spot))
+        refuge = min(self._config.zones.refuges(zone), key=lambda spot: self._cost(here, spot))
+        self._refuge, self._set_out_at = refuge, now
         return walk(way_out_of(zone), self._ways_made, refuge, self._me, Errand.WAY_OUT)
+
+    def _cost(self, here: Pose2D, refuge: Pose2D) -> float:
+        """Return the distance, less that from a barred refuge. This is least on the other side."""
+        distance, barred = self._config.roadmap.distance, self._barred_refuge
+        metres = distance(here, refuge)
+        return (
+            metres if barred is None or metres == math.inf else metres - distance(barred, refuge)
+        )
+
+    def note_blocked(self, running: Running, now: float) -> None:
+        """Take that a teammate has blocked the body for `STALL_S`, at a work time."""
+        mine = self._ledger.reservation_of(self._me, ZONE)
+        if not self._seen.is_inside or mine is None or mine.standing is not Standing.IN_THE_WAY:
+            return
+        if running.errand is not Errand.WAY_OUT:
+            # The rules for recovery decide about work that an immobile robot blocks.
+            self.must_turn_back |= running.blocker is None
+        elif self._refuge and now - self._set_out_at > STALL_S:  # Earlier, it is the last walk's.
+            self._refuge, self._barred_refuge = None, self._refuge
+
+    def reason_to_end_way_out(self) -> str:
+        """Return why the walk to a refuge must end, or nothing."""
+        return BLOCKED_INSIDE if self._barred_refuge and not self._refuge else ''
 
 
 def urgency_of(running: Running | None, ledger: Ledger) -> Urgency:

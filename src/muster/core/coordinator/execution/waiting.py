@@ -149,6 +149,13 @@ class Waiting:
         usual_s = expected_s(self.wait, self._config.roadmap.rules.lifts)
         return self._headway.seconds(now) > usual_s + STALL_S
 
+    @property
+    def is_blocked_by_teammate(self) -> bool:
+        """The body has long waited for floor that one robot holds."""
+        wait = self.wait
+        is_for_floor = wait is not None and wait.kind is WaitKind.FLOOR and bool(wait.blocked_by)
+        return is_for_floor and self._waited_s > STALL_S
+
     def _will_ask_for_help(self, running: Running) -> bool:
         """Whether the team's rules call a person when the skill gives up."""
         when = self._config.help.when
