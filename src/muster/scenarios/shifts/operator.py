@@ -25,7 +25,7 @@ from muster.core.progress.alerts import (
 )
 from muster.core.remedies import Remedy
 from muster.core.stations import OUT_OF_SERVICE
-from muster.core.types import RobotId
+from muster.core.types import RobotId, separation
 from muster.scenarios.shifts.crew import Crew
 from muster.scenarios.virtual.link import VirtualLink
 
@@ -35,6 +35,8 @@ TEAM_SILENT, SILENT_S = 'team_silent', 15.0
 """The alert that an API server posts when it has heard no robot for so long [s]."""
 SHUTDOWN, NIGHT_S = 'shutdown', 5.0
 """After this request of their own, operators switch all robots off for so long [s]."""
+AT_ROBOT_M = 1.5
+"""[m] from a robot within which somebody may be the one whom it waits for, and cannot see."""
 
 
 class Operator:
@@ -106,6 +108,8 @@ class Operator:
                 self._empty_stations(words)
             elif code == OUTCOME_UNKNOWN:
                 remedies = tuple(one for one in remedies if one.arguments['outcome'] == 'repeat')
+            elif code == 'person_unseen' and self._has_somebody_near(robot):
+                remedies = ()  # Its remedy states that nobody is there.
             self._crew.clear_crates(words)
             self._crew.repair_building(words)
             is_in_the_way = code in ('tasks_blocked', 'robot_stuck')
@@ -131,6 +135,11 @@ class Operator:
                 ]
                 offered |= {n: incident.remedies for n, x in enumerate(remedies) if x in own}
         return tuple(x for some in offered.values() for x in some)
+
+    def _has_somebody_near(self, robot: RobotId) -> bool:
+        terrain = self._run.terrain
+        here = terrain.bodies[robot].pose
+        return any(separation(here, at) < AT_ROBOT_M for at in terrain.people.values())
 
     def _shut_down(self) -> None:
         """Switch the robots off and on, or resume the team if that has not ended the shutdown."""
