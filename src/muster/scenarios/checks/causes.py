@@ -38,6 +38,8 @@ TIME, LEADER, PAUSE = '<time>', '<leader>', '<pause>'
 EVACUATION, BROKER = '<evacuation>', '<broker>'
 """Blockers without a name of their own. A wait for `TIME` ends by itself."""
 CRATES, PERSON = '<crates>', '<person>'
+ON_STOP_M = 0.7
+"""[m] from a stop within which one body keeps another off it."""
 AT_THING_M = 4.0
 """[m] from crates, a door or a lift within which a body may be held up by it."""
 AT_PLACE_M = 5.0
@@ -360,13 +362,22 @@ class Causes:
         return any(separation(here, at) <= metres for at in spots)
 
     def _obstacles(self, robot: RobotId) -> set[str]:
-        """Crates nearby, a wall that has stopped the body, or somebody whom it senses."""
+        """Crates nearby, a wall that has stopped the body, or somebody whom it senses nearby or
+        on one of its stops."""
         truth, here = self._truth, self._truth.tracks[robot].pose
         sensed = truth.tracks.keys() - {robot} if truth.run.terrain.shows_neighbours else ()
+        body = truth.bodies[robot]
+        stops = poses_of(body.work.spec.stops, body) if body.work else ()
         return {
             *map(_crates_name, truth.crates_near(here, AT_THING_M)),
             *only_if(truth.has_person_stood(here, SENSED_M), PERSON),
-            *only_if(truth.now - truth.bodies[robot].bumped_at < STALE_S, robot),
+            *only_if(truth.now - body.bumped_at < STALE_S, robot),
+            *(
+                x
+                for x in sensed
+                for at in stops
+                if separation(at, truth.tracks[x].pose) < ON_STOP_M
+            ),
             *(one for one in sensed if separation(here, truth.tracks[one].pose) < SENSED_M),
         }
 

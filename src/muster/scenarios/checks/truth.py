@@ -139,6 +139,7 @@ class Truth:
         self.restarts: Counter[TaskId] = Counter()
         """Those that were stopped while a robot was cut off."""
         self._starts = {name: one.pose for name, one in self.bodies.items()}
+        self._stops: Counter[RobotId] = Counter()
         self._shut_since: dict[str, float] = {}
         self._seen: dict[tuple[Fact, str], float] = {}
         self.has_failed_errand: dict[RobotId, bool] = {}
@@ -304,13 +305,15 @@ class Truth:
         is_blind = is_blind or body.sensors.lacks_people
         lacks_news = is_blind or any(x.withholds_news for x in body.input_faults)
         is_impaired = lacks_news and bool(body.unfit_reason)
+        # A stop can begin and end between two looks.
+        was_stopped, self._stops[name] = body.stops > self._stops[name], body.stops
         return {
             Fact.SILENT: not robot.is_up or robot.is_stalled,
             Fact.NO_RADIO: not robot.has_radio,
             Fact.CROSSING: self.run.absences.is_crossing(name),
             Fact.SLOW_DISK: bool(robot.disks[''].sync_s),
             Fact.FALLEN: body.has_fallen,
-            Fact.STOPPED: body.is_stopped,
+            Fact.STOPPED: body.is_stopped or was_stopped,
             Fact.DEFECTIVE: bool(body.defects) or not body.battery.level or is_impaired,
             Fact.INPUT_FAILED: bool(body.input_faults) or is_blind,
             Fact.DISPLACED: self._has_restarted_elsewhere(name) or is_carried_off,

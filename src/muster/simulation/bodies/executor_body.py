@@ -120,6 +120,8 @@ class ExecutorBody(SimulatedBody):
         """The step that the body is carrying out."""
         self.is_stopped = False
         """By an operator's emergency stop, which outlives the process."""
+        self.stops = 0
+        """How often its emergency stop has been pressed."""
         self.result_files: deque[tuple[str, bytes]] = deque(maxlen=4 * MOST_FILES)
         """The names and contents of the newest files that its skills have made."""
         self.started_at = 0.0
@@ -224,6 +226,7 @@ class ExecutorBody(SimulatedBody):
 
     def set_stopped(self, is_stopped: bool) -> None:
         """Press or release the emergency stop. A stopped body moves neither legs nor hands."""
+        self.stops += is_stopped
         self.is_stopped = is_stopped
         self._follow_brake()
         self._step()

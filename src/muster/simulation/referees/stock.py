@@ -4,11 +4,11 @@
 """Checks I24: at rest, the table of loads and every station's count agree with the truth, or say
 that they do not know.
 
-The team is at rest when its running members have been in touch for 10 s in which no robot has
-worked, no load has moved, and no new process with a load has waited for its lease. The table does
-not know if it has a load as `unknown` or as assumed, if a count is None, or if an alert is about
-that load or station. A difference counts once it has outlasted the time in which such an alert is
-due, unless no alert can come of it.
+The team is at rest when its running members have been in touch under a leader for 10 s in which
+no robot has worked, no load has moved, and no new process with a load has waited for its lease.
+The table does not know if it has a load as `unknown` or as assumed, if a count is None, or if an
+alert is about that load or station. A difference counts once it has outlasted the time in which
+such an alert is due, unless no alert can come of it.
 
 A change that nobody could sense is excused until somebody could:
 
@@ -101,9 +101,11 @@ class StockChecker(Checker):
             self._run.agenda.after(REPORT_S, partial(self._await_report, move, process))
             return
         self._unreported -= 1
-        if not is_alive:
-            places = (place_at(self._run, at) for at in (move.before, move.after))
-            self._unsensed.move(move.name, *places)
+        before, after = (place_at(self._run, at) for at in (move.before, move.after))
+        row = self._run.ledger.loads.rows.get(move.name)
+        is_booked = row is not None and (row.location, row.holder) == (Location.STATION, after)
+        if not (is_alive or is_booked):
+            self._unsensed.move(move.name, before, after)
 
     def work_ended(self, body: KinematicBody, work: StartTask, last: SkillStep) -> None:
         spec, can_see = work.spec, self._parcels.mishaps.handling.recognises_loads
@@ -155,11 +157,17 @@ class StockChecker(Checker):
     def _rested_s(self) -> float:
         run = self._run
         is_busy = self._unreported or any(one.work for one in self._bodies.values())
-        is_busy = is_busy or any(map(self._awaits_lease, self._bodies))
+        is_busy = is_busy or not self._has_leader() or any(map(self._awaits_lease, self._bodies))
         links = [run.links.is_linked(k) for k, x in run.robots.items() if x.takes_part]
         if is_busy or not (links and all(links)):
             self._busy_at = run.agenda.now
         return run.agenda.now - max(self._busy_at, run.links.changed_at)
+
+    def _has_leader(self) -> bool:
+        """Nothing is booked during an election, which above the squads can outlast `REST_S`."""
+        return any(
+            x.host and x.takes_part and x.host.leads_team for x in self._run.robots.values()
+        )
 
     def _awaits_lease(self, name: str) -> bool:
         """A new process can say for which task it holds a load only once it has a lease."""
