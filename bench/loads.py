@@ -128,7 +128,8 @@ class Play:
         if shop.unsent:
             yield 'an order was not answered'
         yield from (f'{one.id} is {one.state.name}: {one.detail}' for one in shop.open_tasks)
-        strays = (k for k, x in ledger.loads.under_way.items() if x.holder not in STOPS)
+        table = ledger.loads
+        strays = (k for k in table.under_way if table.outermost(k).holder not in STOPS)
         yield from (f'{name} is under way' for name in strays)
         for name, station in ledger.stations.items():
             if station.command and station.command.is_open:

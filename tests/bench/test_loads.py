@@ -55,6 +55,14 @@ ONCE_FAILED = {
     2385: "a load in a teammate's hands was booked into the station beside it",
     2390: 'a station was reported empty while hands opened over it',
     2963: 'a braking robot let go of its load at the edge of a full station',
+    4156: 'the checker took an election above the squads for rest',
+    4199: 'a part that was given up over its box was counted beside it',
+    4237: 'the checker missed a stop that ended within a second',
+    4297: 'a restarted robot that had walked on did not count its load out of its source',
+    4303: 'a load that was given up slid out of its station while the hands opened',
+    4529: 'the checker took a load for unreported that was booked before the hands opened',
+    4570: 'the checker did not take a robot that has left the team for an obstacle on a stop',
+    4666: 'an alert did not name the container that a mission waited for',
 }
 
 

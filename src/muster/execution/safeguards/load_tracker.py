@@ -162,7 +162,8 @@ class LoadTracker:
         name = name or (nearest if metres < OWN_M and not is_part else cargo.name)
         cargo = replace(cargo, name=name, is_kept=False, is_assumed=name not in view.held)
         load = self._loads[name] = _Tracked(task, cargo)
-        self._report_grasp(load, view)
+        # The robot may have walked on before its process died, so the load is from its stop.
+        self._report(load, LoadEvent.PICKED, self._position(name, view), cargo.source.place)
         return True
 
     def keep(self, view: BodyView) -> None:
@@ -291,11 +292,16 @@ class LoadTracker:
                 self._given_up |= {name: load} if view.is_holding else {}
 
     def confirm_left(self, view: BodyView, stations: Collection[str]) -> None:
-        """The hands have opened. A station may have been reported without their load meanwhile."""
+        """The hands have opened. Meanwhile, the body may have carried their load a little further,
+        or a station may have been reported without it."""
         while self._given_up:
             name, load = self._given_up.popitem()
-            left, at = load.cargo, view.objects.get(name)
-            if at and left.place in stations and nearest_place(at, self.places)[1] == left.place:
+            left, at = load.cargo, self._position(name, view, HANDS_M)
+            metres, place = nearest_place(at, self.places)
+            if (place if metres < LIES_AT_M else '') != left.place:
+                load.lies_at = at
+                self._report(load, LoadEvent.LEFT, at, left_at=_where(at, {}))
+            elif name in view.objects and left.place in stations:
                 seen = Cargo(name, '', left.attempt, Stop(), step=left.step, number=left.number)
                 self._report(_Tracked(load.task, seen), LoadEvent.SEEN, at, left.place)
 
@@ -426,8 +432,9 @@ class LoadTracker:
         )
         self.reports = (*self.reports, (load.task, load.cargo))[-MOST_REPORTS:]
 
-    def _position(self, name: str, view: BodyView) -> Pose2D:
-        here, ahead_m = view.pose, 0.0 if view.recognises_loads else HANDS_M
+    def _position(self, name: str, view: BodyView, hidden_m: float = 0.0) -> Pose2D:
+        """A load that is hidden from a robot which recognises loads is `hidden_m` ahead of it."""
+        here, ahead_m = view.pose, hidden_m if view.recognises_loads else HANDS_M
         x, y = here.x + ahead_m * math.cos(here.yaw), here.y + ahead_m * math.sin(here.yaw)
         seen = view.objects.get(name) or Pose2D(x, y, 0.0, here.level)
         # Perception may still have a load on the level where a ride began.

@@ -23,7 +23,9 @@ from muster.core.ledger.jobs.exclusion import OCCUPIED
 from muster.core.ledger.jobs.reports import has_expired, is_command_overdue
 from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.loads.history import container_of
 from muster.core.ledger.loads.table import Location
+from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.loads import UNNAMED, LoadEvent
 from muster.core.missions import step_in_words
@@ -190,6 +192,8 @@ def _named_needs(ledger: Ledger, task_id: TaskId, wait: Wait) -> Iterator[str]:
     wanted = [load for visit in takes if visit.wanted == name for load in visit.loads]
     missed = (x for x in task.findings or () if (x.event, x.place) == (LoadEvent.ABSENT, name))
     wanted += [one.name for one in missed if one.name != UNNAMED]
+    drops = (x for x in task.spec.steps[steps_done(task) :] if x.into and x.stops)
+    wanted += [container_of(task, x) for x in drops if x.stops[-1].place == name]
     if lacking := [one for one in dict.fromkeys(wanted) if one not in there]:
         yield from (f'{task_id} needs {load} there' for load in lacking)
     elif there:

@@ -143,12 +143,24 @@ def _enter(state: LedgerState, table: LoadTable, task: Task, report: Cargo) -> N
         is_newest &= report.time >= row.report.time
     if table is state.loads and state.duty.sites is not None:
         report = renamed_cargo(report, state.duty.sites.former_names)
-    new = with_entry(row, task.id, report, _location_of(state, task, report))
+    where = _location_of(state, task, report)
+    if report.event == LoadEvent.LEFT and (below := _container_at(state, task, report, where)):
+        report, where = replace(report, is_assumed=True), (Location.LOAD, below)
+    new = with_entry(row, task.id, report, where)
     table.put(new if is_newest or row is None else replace(row, history=new.history))
     if new.location == Location.LOAD and is_newest:
         box = table.rows.get(new.holder)
         if box is None or (box.location != Location.ROBOT and box.holder != in_words(report)):
             table.locate(new.holder, *location_at(state, in_words(report)), report.time)
+
+
+def _container_at(state: LedgerState, task: Task, report: Cargo, where: tuple[str, str]) -> str:
+    """Return a container that a task fills, if it stands where a load was given up. The load has
+    most likely fallen into it."""
+    if not state.all_have(Feature.LOAD_MOVES):
+        return ''
+    names = {container_of(task, one) for one in task.spec.steps} - {report.name}
+    return min(names & {one.name for one in state.loads.held_by(*where)}, default='')
 
 
 def _location_of(state: LedgerState, task: Task, report: Cargo) -> tuple[str, str]:
