@@ -41,3 +41,14 @@ def test_a_robot_at_work_turns_back_from_one_that_is_put_into_its_zone(tmp_path,
         team.run(2)
         team.client.confirm_pose('r1')
         assert task.wait(timeout=240).state is TaskState.DONE
+
+
+@pytest.mark.parametrize('seconds', [0.5, 0.7])
+def test_a_doubt_that_ends_between_two_looks_of_the_checkers_is_no_false_alert(tmp_path, seconds):
+    with team_with_robots_at(tmp_path, 1, 17) as team:
+        task = team.client.submit('go_to', ['dock_e0'], robot='r0')
+        team.run_until(lambda: team.pose('r0').x > 5.5, 30)
+        team.move('r1', (9, Y))
+        team.run(seconds)
+        team.client.confirm_pose('r1')
+        assert task.wait(timeout=240).state is TaskState.DONE

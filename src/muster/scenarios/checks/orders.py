@@ -38,6 +38,8 @@ class Orders:
         """Where people have picked each robot up, until they have told the team where it is."""
         self.to_confirm: set[RobotId] = set()
         """Robots that have restarted at an unknown place, until people have located them."""
+        self.just_located: set[RobotId] = set()
+        """Robots that people have carried off and located since the checkers last looked."""
         self._run, run.on_located = run, self._located
         self._sent: dict[tuple[str, str], dict[RequestId, RequestId]] = {}
         """By operation and subject: each request, and the later one that was to end it."""
@@ -69,6 +71,7 @@ class Orders:
     def _located(self, robot: RobotId) -> None:
         self.to_confirm.discard(robot)
         known = self.taken_from.get(robot)
+        self.just_located |= {robot} if known else set()
 
         def forget() -> None:
             if self.taken_from.get(robot) is known:

@@ -299,6 +299,8 @@ class Truth:
         check = body.executor.pose_check if body.executor else None
         # A body that was carried off but doubts nothing has no excuse.
         is_carried_off = name in self.orders.taken_from and (not check or bool(check.problem))
+        is_carried_off |= name in self.orders.just_located  # Its doubt may have just ended.
+        self.orders.just_located.discard(name)
         # Many faults of an input leave a robot able to work. The checker of I7 judges which.
         camera = body.sensors.camera
         is_blind = camera is not None and camera.is_blind(body.has_scanner)
