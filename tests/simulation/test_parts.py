@@ -413,6 +413,16 @@ def test_shrinking_leaves_just_the_faults_that_matter(needed: tuple[int, ...]) -
     assert runs <= 20 * 20 / 2
 
 
+def test_a_crash_of_a_smaller_run_is_shown_and_the_failure_is_kept(caplog) -> None:
+    def still_fails(fewer: tuple[int, ...]) -> bool:
+        if 1 not in fewer:
+            raise IndexError
+        return 5 in fewer
+
+    assert shrink_schedule(range(8), still_fails) == (1, 5)
+    assert {one.exc_info[0] for one in caplog.records} == {IndexError}
+
+
 @given(st.sets(st.integers(0, 15)), st.integers(0, 5))
 def test_what_shrinking_returns_still_fails_and_nothing_can_be_left_out(
     needed: set[int], alternative: int

@@ -9,8 +9,11 @@ leave out ever smaller parts of the schedule for as long as the run still breaks
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Callable, Sequence
 from typing import Any, Protocol, TypeVar
+
+_LOGGER = logging.getLogger(__name__)
 
 Fault = TypeVar('Fault')
 AnyFault = TypeVar('AnyFault', covariant=True)
@@ -68,7 +71,7 @@ def shrink_schedule(
         size = max(1, len(kept) // parts)
         for start in range(0, len(kept), size):
             fewer = kept[:start] + kept[start + size :]
-            if still_fails(fewer):
+            if _fails_again(still_fails, fewer):
                 kept = fewer
                 parts = max(parts - 1, 2)
                 break
@@ -77,3 +80,14 @@ def shrink_schedule(
                 return kept
             parts = min(len(kept), parts * 2)
     return kept
+
+
+def _fails_again(
+    still_fails: Callable[[tuple[Fault, ...]], bool], faults: tuple[Fault, ...]
+) -> bool:
+    """A crash of a smaller run is a second finding. It is shown, and the first is not lost."""
+    try:
+        return still_fails(faults)
+    except Exception:
+        _LOGGER.exception('A smaller run crashed, and shrinking goes on without it: %s', faults)
+        return False
