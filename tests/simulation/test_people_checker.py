@@ -85,6 +85,15 @@ def test_a_robot_that_is_overtaken_is_to_blame_if_it_was_too_fast_or_had_time_to
     assert judge(person, speed, separation_m=1.0, seconds=4.15).keys() == found
 
 
+def test_a_robot_that_has_just_crept_past_somebody_needs_time_to_stop_when_they_set_off():
+    def person(now):
+        walked_s = max(0.0, now - 3.8)
+        return 1.1 * walked_s - 0.06, 0.6 - 0.5 * walked_s
+
+    found = judge(person, 0.15, separation_m=0.59, seconds=4.1)
+    assert found == {Exemption.PERSON_STEPPED_IN: 1}
+
+
 def test_a_robot_that_walks_on_after_it_has_sensed_a_hidden_person_is_to_blame():
     found = judge(lambda now: (0.9, 0.6), separation_m=1.5, sensed_from_s=3.0, seconds=5.0)
     assert found == {Exemption.PERSON_HIDDEN: 1, SEPARATION_BROKEN: 1}

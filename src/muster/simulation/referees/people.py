@@ -165,7 +165,7 @@ class Encounters:
             return Exemption.PERSON_HIDDEN
         creeps = all(abs(one.velocity) <= CREEP_SPEED + self._still_speed for one in motions)
         before = [one.robots[robot] for one in watched[len(stop) - 1 :]]
-        if creeps and _stood_behind(before, motions[0].velocity, name):
+        if creeps and _stood_behind(before, motions[0], name):
             return Exemption.PERSON_STEPPED_IN
         if kind == WALKED_INTO:
             way = [motions[0].pose, motions[-1].pose]
@@ -285,12 +285,12 @@ def _with_scanned(moment: _Moment, robot: RobotId) -> _Moment:
     )
 
 
-def _stood_behind(motions: Sequence[Motion], velocity: complex, name: str) -> bool:
-    """Whether a robot sensed a person standing, where its present velocity would have led away."""
+def _stood_behind(motions: Sequence[Motion], now: Motion, name: str) -> bool:
+    """Whether a robot sensed a person standing on a spot from which it now moves away."""
     if any(name not in one.sensed for one in motions):
         return False
     points = [point_of(one.sensed[name]) for one in motions]
-    is_behind = ((points[0] - point_of(motions[0].pose)) * velocity.conjugate()).real < 0.0
+    is_behind = ((points[0] - point_of(now.pose)) * now.velocity.conjugate()).real < 0.0
     return is_behind and all(abs(at - points[0]) < STANDS_SPEED * ESTIMATES_S for at in points)
 
 
