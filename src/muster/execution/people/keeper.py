@@ -30,6 +30,7 @@ from muster.execution.people.speed import (
     Walk,
     contact_speed,
     lost_track,
+    possible_places,
     speed_near_people,
     speed_within_sight,
     unsure_by_age,
@@ -145,7 +146,7 @@ class PeopleKeeper:
         places = [one.at for one in view.remembered]
         self._remembered = [lost_track(one, now, self.stated.speed) for one in view.remembered]
         self._in_the_open = [
-            Track(one.at, 0j, one.at, now) for one in view.remembered if not one.is_hidden
+            lost_track(one, now, self.stated.speed) for one in view.remembered if not one.is_hidden
         ]
         self._avoided = [one.at for one in view.remembered if one.unseen_s < KEEP_S]
         if view.people is None:
@@ -245,7 +246,7 @@ class PeopleKeeper:
         speed = contact_speed(walk, seen + self._remembered, age_s, self._body)
         if not config.distance_m:
             return speed
-        if unseen := self._in_the_open:
+        if unseen := [x for one in self._in_the_open for x in possible_places(one, walk)]:
             # Only backing away brings somebody who is too near for a camera into its view again.
             all_round = dataclasses.replace(config, view_deg=360.0)
             speed = min(speed, speed_near_people(walk, unseen, age_s, self._body, all_round))

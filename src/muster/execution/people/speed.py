@@ -64,7 +64,14 @@ def lost_track(person: Remembered, now: float, speed: float) -> Track:
     be walking at `speed` in any direction, so a body that is near lets them pass first."""
     may_walk = not person.stands and person.unseen_s < COURSE_S
     strayed_m = min(speed * person.unseen_s, STRAYS_M) * may_walk
-    return Track(person.at, 0j, person.at, now, scatter_m=strayed_m)
+    return Track(person.at, 0j, person.at, now, scatter_m=strayed_m, was_walking=may_walk)
+
+
+def possible_places(lost: Track, walk: Walk) -> list[Track]:
+    """Return the last place of somebody who is out of sight, and the farthest that they can have
+    come along a walk. A walker whom a body leaves behind may have overtaken it."""
+    places = {lost.at, lost.at + walk.heading * lost.scatter_m}
+    return [replace(lost, at=at, scatter_m=0.0) for at in places]
 
 
 def _meets(
