@@ -39,6 +39,9 @@ BACK_M, WALKED_S = 1.2, 30.0
 """[m] that a body creeps back at most, over floor that it has walked within so many [s]."""
 TRAIL_M = 0.15
 """[m] between two points of that floor."""
+AIM_M = 0.3
+"""[m] back along that floor at which a body aims. Its last step may have been one to the side, and
+retracing that would not lead away from the person."""
 MOST_S, AGAIN_S = 30.0, 60.0
 """[s] that one look may take, and after which one that has shown nothing is repeated."""
 STRAIGHT_M = 3.0
@@ -174,7 +177,7 @@ class Lookout:
         error = cmath.phase((person.at - here) * cmath.rect(1.0, -yaw - person.bearing))
         rate = min(max(TURN_GAIN * abs(error), LEAST_TURN), TURN_LIMIT)
         turn = math.copysign(rate, error) if abs(error) > FACES_RAD else 0.0
-        while look.back and abs(look.back[0] - here) < TRAIL_M / 2:
+        while look.back and abs(look.back[0] - here) < (AIM_M if look.back[1:] else TRAIL_M / 2):
             del look.back[0]
         if look.back and things_ahead(view, [here, *look.back]):
             look.back = []
