@@ -6,7 +6,7 @@
 import pytest
 from tests.loads.plant import carried_past, done, ended, move, places, plant, step
 
-from muster.core.types import TaskState
+from muster.core.types import TaskState, separation
 from muster.execution.safeguards.load_tracker import LoadTracker
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.skills import carry_parcel, pick_drop
@@ -237,3 +237,14 @@ def test_a_receiver_takes_one_of_two_loads_and_the_other_is_delivered(squads, tm
             'a': 'handed_over',
             'b': 'place',
         }
+
+
+def test_an_unrecognised_load_is_reported_where_it_lies(tmp_path):
+    with plant(tmp_path, {'a': 'conveyor'}, {'recognises_loads': False}) as team:
+        task = move(team, 'conveyor', 'rack')
+        carried_past(team, 'a', 3)
+        task.cancel()
+        team.run(60)
+        (alert,) = (one for one in team.client.alerts() if one.code == 'stray_load')
+        assert separation(alert.where, team.locate_load('a').pose) < 1
+        assert 'I16' not in team.unchecked and not team.simulation.checks.warnings

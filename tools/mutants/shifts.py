@@ -209,7 +209,7 @@ SHIFTS = (
         'scenarios/checks/alerts.py',
         'if not name.startswith(UNNAMED):',
         'if True:',
-        _stored('dispensed_load_without_a_name'),
+        ('tests/loads/test_deliveries.py::test_an_unrecognised_load_is_reported_where_it_lies',),
     ),
     Mutant(
         'the referee knows no wait for a squad',
