@@ -184,3 +184,19 @@ def test_a_robot_does_other_work_while_a_person_has_its_stop(tmp_path, edition, 
         team.place_person('ann', (11, 3))
         assert first.wait(timeout=60).state is second.wait(timeout=60).state is TaskState.DONE
         assert not team.simulation.ledger.tasks[first.id].failed_on
+
+
+def test_a_robot_beside_a_person_bids_for_work_that_follows_on_another_level(tmp_path):
+    upstairs = {x: {'x': at, 'y': 0, 'level': 'top'} for x, at in (('cabin', 10), ('ward', 5))}
+    building = {
+        'levels': {'ground': {}, 'top': {'elevation': 4}},
+        'places': HALL['places'] | upstairs,
+        'lanes': [*HALL['lanes'], ['cabin', 'ward']],
+        'lifts': {'lift': {'places': ['c', 'cabin'], 'wait_s': 1, 'travel_s': 6}},
+    }
+    with team_in(tmp_path, FIELD, more=NEWEST, **building) as team:
+        team.place_person('ann', (3, 1.6))
+        first = team.client.submit('go_to', ['ward'])
+        team.run_until(lambda: where(team).real > 2, timeout=20)
+        second = team.client.submit('go_to', ['ward'])
+        assert {one.wait(timeout=200).state for one in (first, second)} == {TaskState.DONE}

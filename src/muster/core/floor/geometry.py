@@ -51,7 +51,7 @@ def is_near(a: complex, b: complex, c: complex, d: complex, reach: float) -> boo
 
 def segments(line: Sequence[complex]) -> list[Segment]:
     """The segments of a polyline. A single point is one segment of no length."""
-    return list(itertools.pairwise(line)) or [(line[0], line[0])]
+    return list(itertools.pairwise(line)) or [(at, at) for at in line]
 
 
 def length(line: Iterable[complex]) -> float:

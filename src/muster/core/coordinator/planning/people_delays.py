@@ -35,7 +35,8 @@ def delay_to_s(
     start: Pose2D,
     spec: TaskSpec,
 ) -> float:
-    """Return the same for the route from a pose to a task's first stop."""
+    """Return the same for the route from a pose to a task's first stop. Only its part on the
+    body's present level counts, and there may be none."""
     goal = roadmap.pose_of(spec.stops[0]) if spec.stops else None
     if goal is None or request is None:
         return 0.0
