@@ -144,3 +144,10 @@ def test_a_load_is_kept_through_a_retreat():
     shift.team['skills']['carry_parcel'] = {'stops': [2, 2]}
     shift.team['coordination']['retreat_m'] = 4
     assert not run_shift(shift).violation
+
+
+def test_a_sweep_names_the_seed_of_a_shift_that_crashes(monkeypatch):
+    monkeypatch.setattr(sweep, 'run_shift', lambda shift: [][0])
+    with pytest.raises(RuntimeError, match='4711') as raised:
+        sweep.run_shifts([4711], None, 15.0)
+    assert isinstance(raised.value.__cause__, IndexError)

@@ -28,6 +28,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 from msgspec.structs import replace
 
+from muster.core.types import MusterError
 from muster.scenarios.shifts.features import FEATURES, exercised, features_of, pairs_of
 from muster.scenarios.shifts.generator import draw_shift
 from muster.scenarios.shifts.run import run_shift
@@ -132,4 +133,9 @@ def symptom_of(violation: str) -> str:
 
 
 def _run_one(job: tuple[int, int | None, float]) -> RunResult:
-    return run_shift(draw_shift(*job))
+    try:
+        return run_shift(draw_shift(*job))
+    except MusterError:
+        raise
+    except Exception as error:
+        raise RuntimeError(f'the shift of seed {job[0]} crashed with {error!r}') from error
