@@ -15,6 +15,7 @@ from msgspec.structs import replace
 
 from muster.core.services.vehicles.types.messages import (
     AT_NODE_M,
+    AT_START_M,
     Action,
     InstantAction,
     OrderNode,
@@ -56,7 +57,9 @@ def order_fields(
                 'x': node.pose.x,
                 'y': node.pose.y,
                 'mapId': map_of(node),
-                **_deviation(version, dialect, AT_NODE_M + off_node_m * (not node.sequence)),
+                **_deviation(
+                    version, dialect, AT_NODE_M if node.sequence else AT_START_M + off_node_m
+                ),
                 **(_any_turn(node) if dialect.theta == 'always' else {}),
             },
             'actions': [],

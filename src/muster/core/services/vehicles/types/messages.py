@@ -159,6 +159,9 @@ class InstantAction(msgspec.Struct, frozen=True, tag='instant', tag_field='is'):
 VehicleCommand: TypeAlias = VehicleOrder | InstantAction
 AT_NODE_M = 0.3
 """[m] from a node within which a vehicle counts as being on it."""
+AT_START_M = AT_NODE_M + 0.06
+"""[m] that the first node of an order allows. The leader rounds a position to centimetres, and
+ignores a move of 5 cm, so a vehicle that it counts as on a node can be that much farther off."""
 
 
 class VehicleView(msgspec.Struct, frozen=True, kw_only=True):
