@@ -355,3 +355,18 @@ def test_a_body_blocks_a_doorway_only_if_nobody_can_pass_it_and_a_corner_is_no_d
     spots = spots_of(World(**plan | {'places': places, 'lanes': lanes}))
     assert spots.is_tight(Pose2D(-1.5, 3.0))
     assert spots.blocks_doorway(Pose2D(at.real, at.imag)) == blocks
+
+
+@pytest.mark.slow
+def test_a_robot_that_gives_way_again_and_again_raises_an_alert(tmp_path):
+    more = {'progress': {'person': {'alert_s': 20}}}
+    with team_in(tmp_path, {}, more=more, **DEAD_END) as team:
+        team.client.submit('go_to', ['c'])
+        for _ in range(8):
+            team.run_until(lambda: where(team).real > 2.5, 30)
+            team.place_person('ann', 'c')
+            team.run_until(lambda: where(team).real < 1.5, 30)
+            if team.client.alerts():
+                break
+            team.remove_person('ann')
+        assert [one.code for one in team.client.alerts()] == ['robot_stuck']

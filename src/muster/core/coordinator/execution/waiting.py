@@ -178,10 +178,13 @@ class Waiting:
         """Returns the time [s] without progress."""
         report, request = self._state.report, self.body.floor
         goals = request.goals if request is not None else None
-        # Another attempt at an errand is no progress, and neither is another free spot.
-        if goals != self._goals and not (goals and self._is_before_zone(goals)):
-            self._goal = goals and goals.centimetres[-2:]
-        self._goals, goal = goals, None if running.errand in TO_ANY_SPOT else self._goal
+        # Another attempt at an errand is no progress, and neither is another free spot, or one
+        # on which the body lets a person pass.
+        if self.body.wait is None or self.body.wait.kind is not WaitKind.PERSON:
+            if goals != self._goals and not (goals and self._is_before_zone(goals)):
+                self._goal = goals and goals.centimetres[-2:]
+            self._goals = goals
+        goal = None if running.errand in TO_ANY_SPOT else self._goal
         aim = running.task_id, running.errand or running.attempt, goal
         share = running.progress + (report.battery if running.is_charging else 0.0)
         if running.is_charging and not goals and self._state.charging.is_docked(report):
