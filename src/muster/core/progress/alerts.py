@@ -213,10 +213,12 @@ def _about_positions(
 
 
 def advice_for(
-    robot: RobotId, cause: Immobility, detail: str = ''
+    robot: RobotId, cause: Immobility, detail: str = '', is_vehicle: bool = False
 ) -> tuple[str, str, tuple[Remedy, ...]]:
     """The state of a robot that cannot move, what to do about it, and the buttons for that."""
     state, advice = (x.format(robot=robot) for x in _STATES[cause])
+    if is_vehicle and cause is Immobility.STOPPED:
+        state = 'has been told to stop'  # The order may not have reached it.
     label, operation = _BUTTONS.get(cause, ('', ''))
     arguments: dict[str, str | bool] = {} if operation == 'resume' else {'robot': robot}
     remedies = (Remedy(label.format(robot=robot), operation, arguments),) if operation else ()
@@ -238,7 +240,8 @@ def _code(finding: Finding) -> str:
 def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: bool) -> Line:
     robot, stall = finding.walker.name, finding.stall
     if stall.cause is not None and stall.cause is not Immobility.WAITING:
-        state, advice, remedies = advice_for(robot, stall.cause, stall.detail)
+        is_vehicle = finding.walker.is_vehicle
+        state, advice, remedies = advice_for(robot, stall.cause, stall.detail, is_vehicle)
     else:
         wait = stall.wait or Wait(WaitKind.OTHER)
         state = f'waits for {wait.words}' if stall.cause else 'gets no further'

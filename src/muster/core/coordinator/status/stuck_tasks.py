@@ -236,7 +236,7 @@ def _has_timed_area(config: CoordinatorConfig, at: float) -> bool:
 
 def _about_robot(name: RobotId, cause: Immobility | None, ledger: Ledger) -> Line:
     if cause is not None:
-        state, advice, remedies = advice_for(name, cause)
+        state, advice, remedies = advice_for(name, cause, is_vehicle=name in ledger.vehicles)
         condition = Condition[cause.name]
     elif name in ledger.duty.at_home:
         state, advice = 'is sent home', f'run `muster home {name} --release`'
