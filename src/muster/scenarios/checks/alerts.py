@@ -212,6 +212,8 @@ class Alerts:
             is_stalled = self._truth.held(robot, Fact.STALLED)  # A short wait falls between looks.
             is_true_now = is_stalled and bool(self._causes.of_robot(robot, wait))
             return wait.after(None, 0.0) in true or is_true_now
+        if condition is Condition.STOPPED and self._truth.held(robot, Fact.STOP_UNDELIVERED):
+            return True  # Of a vehicle, an alert says only that it has been told to stop.
         levels = {one.level for one in self._truth.run.terrain.places_of('evacuation')}
         has_no_place = self._truth.tracks[robot].pose.level not in levels
         is_late = condition is Condition.NOT_EVACUATED and (bool(true) or has_no_place)

@@ -60,6 +60,8 @@ class Fact(enum.Enum):
     SLOW_DISK = enum.auto()
     FALLEN = enum.auto()
     STOPPED = enum.auto()
+    STOP_UNDELIVERED = enum.auto()
+    """The team has committed a stop for a vehicle that it cannot reach."""
     DEFECTIVE = enum.auto()
     INPUT_FAILED = enum.auto()
     """An input has a fault. The robot is also `DEFECTIVE` once that has made it unfit."""
@@ -354,8 +356,11 @@ class Truth:
             self.tracks[name].advance(self.now)
         stood_s = self.now - self.tracks[name].moved_at
         is_broken = vehicle.fault is not None or vehicle.is_blocked or vehicle.is_deaf
+        is_silent = not self.run.fleet.broker.is_linked(name)
+        record = self.ledger.vehicles.get(name)
         return {
-            Fact.SILENT: not self.run.fleet.broker.is_linked(name),
+            Fact.SILENT: is_silent,
+            Fact.STOP_UNDELIVERED: is_silent and record is not None and record.is_stopped,
             Fact.STOPPED: vehicle.is_estopped or vehicle.is_paused,
             Fact.DEFECTIVE: is_broken or not vehicle.is_automatic or vehicle.battery <= 0.0,
             Fact.UNTRIED: self.held(
