@@ -309,6 +309,9 @@ class Truth:
         is_blind = is_blind or body.sensors.lacks_people
         lacks_news = is_blind or any(x.withholds_news for x in body.input_faults)
         is_impaired = lacks_news and bool(body.unfit_reason)
+        # After a start, the wait for the first picture can end before the next look.
+        has_started = self.held(name, Fact.SILENT, within_s=PERIOD_S) and robot.is_up
+        is_impaired |= camera is not None and has_started and not robot.is_stalled
         # A stop can begin and end between two looks.
         was_stopped, self._stops[name] = body.stops > self._stops[name], body.stops
         return {
