@@ -283,6 +283,9 @@ class Truth:
         load = self.run.terrain.parcels.held_by(name)
         if not self.held(name, Fact.LOADED, within_s=PERIOD_S):
             track.hold(load, self.now)
+        if self.run.terrain.parcels.misgrasped_at.get(name, -math.inf) > self.now - PERIOD_S:
+            self.exemptions[Exemption.MISGRASP] += 1
+            track.advance(self.now)
         if work != track.attempt:
             track.attempt, track.share, track.worked_s = work, 0.0, 0.0
         is_docked = work is not None and is_charge(work) and is_on_the_spot(body.last)

@@ -27,7 +27,7 @@ from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.ledger.hand_over.parts import MOST_REACH_M
 from muster.core.missions import DROP, PICK
 from muster.core.types import Pose2D, RobotId, TaskId, TaskSpec, separation
-from muster.runtime.files.robots.handling import Handling, Mishaps
+from muster.runtime.files.robots.handling import FAILED_GRASPS, WRONG_GRASPS, Handling, Mishaps
 from muster.runtime.files.world_file import World, end_of
 
 REACH_M = 0.8
@@ -89,6 +89,8 @@ class Parcels:
         self._now = now
         self._ends_m = {one.name: end_of(one) for one in world.parcels if one.carriers == 2}
         self.mishaps = Mishaps(Handling(), random.Random(0))
+        self.misgrasped_at: dict[RobotId, float] = {}
+        """When a grasp of each robot last went wrong by chance."""
         self.on_taken: Callable[[RobotId, str], None] = lambda robot, name: None
         """Called before a parcel leaves the spot where it lay, without a robot for a person."""
         self.on_moved: Callable[[TrueMove], None] = lambda move: None
@@ -253,7 +255,11 @@ class Parcels:
             self._take_end(robot, here, name, side)
             return False
         in_reach = {name: self.poses[name] for _, name, side in near if not side}
-        if name := self.mishaps.caught(here, in_reach, aim):
+        mishaps = self.mishaps.counts[FAILED_GRASPS] + self.mishaps.counts[WRONG_GRASPS]
+        name = self.mishaps.caught(here, in_reach, aim)
+        if self.mishaps.counts[FAILED_GRASPS] + self.mishaps.counts[WRONG_GRASPS] > mishaps:
+            self.misgrasped_at[robot] = self._now()
+        if name:
             self.on_taken(robot, name)
             before = self.lying_at(name)
             self._held[robot], self._holders[robot] = [*held, name], here

@@ -42,6 +42,7 @@ class Exemption(enum.Enum):
     NO_DOCK = 'I15: no free route led from the task to a dock (task s)'
 
     WORK_ON_THE_SPOT = 'I16: a skill worked on the spot, within its ordered duration (robot s)'
+    MISGRASP = 'I16: a robot lost time to a grasp that went wrong by chance (grasps)'
     SLOWED = 'I16: a robot walked, and said why it was slow, but had yet to get on (robot s)'
     OLD_NEWS = 'I16: a robot that was cut off stated a cause that had ended (robot s)'
     TEAM_UNSETTLED = 'I16: no alert named a robot that was down, as links had changed (robot s)'
