@@ -51,6 +51,12 @@ def test_a_vehicle_that_was_about_to_make_room_stays_at_its_meeting():
     assert_delivers(97)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize('seed', [15, 56, 86])
+def test_a_silent_robot_keeps_its_part_at_a_pick_or_a_meeting(seed):
+    assert any(' task_kept ' in line for line in assert_delivers(seed).trace)
+
+
 @pytest.mark.soak
 @pytest.mark.parametrize('seed', range(150))
 def test_the_parcel_arrives_under_random_faults(seed):

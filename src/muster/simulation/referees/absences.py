@@ -136,22 +136,36 @@ class Absences:
         has_failed = isinstance(body, KinematicBody) and body.input_faults
         if has_failed and held and len(held.line) > 1 and not robot.is_stalled:
             doing.walked_at = now
-        if (work := body.work) is None or robot.is_stalled:
+        if robot.is_stalled:
             return
-        if work.task_id != doing.task_id:
+        if (work := body.work) is not None and work.task_id != doing.task_id:
             doing.task_id, doing.worked_s = work.task_id, 0.0
+        if self._may_have_load(robot, body, doing.task_id):
+            doing.waits[doing.task_id, self._radio.load_wait_s] = now
+        if work is None:
+            return
         if has_moved or body.path:
             doing.walked_at = now
-        stops = [] if work.spec.kind == 'go_to' else work.spec.stops
         doing.worked_s += LOOK_S * (
             work.spec.kind != 'go_to' and not (has_moved or body.last.wait)
         )
-        pick_ups = filter(None, map(robot.config.roadmap.pose_of, stops[:-1]))
-        is_loaded = self._terrain.parcels.held_by(robot.name)
-        if is_loaded or any(separation(at, body.pose) < PICK_UP_M for at in pick_ups):
-            doing.waits[work.task_id, self._radio.load_wait_s] = now
         if doing.worked_s >= WORKED_S:
             doing.waits[work.task_id, self._radio.work_wait_s] = now
+
+    def _may_have_load(self, robot: SimulatedRobot, body: ExecutorBody, task_id: TaskId) -> bool:
+        """Whether a robot holds a load, or is near a stop of its task other than the last. All
+        steps of a mission count, also a meeting, during which no skill runs."""
+        task = robot.coordinator.ledger.tasks.get(task_id) if robot.coordinator else None
+        if task is not None and task.spec.steps and task.is_at_work(robot.name):
+            spec = task.spec
+        elif body.work is not None:
+            spec = body.work.spec
+        else:
+            return False
+        stops = () if spec.kind == 'go_to' else spec.stops[:-1]
+        pick_ups = filter(None, map(robot.config.roadmap.pose_of, stops))
+        is_near = any(separation(at, body.pose) < PICK_UP_M for at in pick_ups)
+        return is_near or bool(self._terrain.parcels.held_by(robot.name))
 
     def _extend(self, one: Absence, doing: _Doing, before: Pose2D, now: float) -> None:
         """A robot was cut off between two looks, so also its pose `before` this one counts."""
