@@ -7,6 +7,7 @@ made no progress, and whether it is to give its task back."""
 from __future__ import annotations
 
 import math
+from collections import deque
 from collections.abc import Callable, Mapping, Sequence
 
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -19,11 +20,11 @@ from muster.core.coordinator.planning.blocked_routes import wait_for_route
 from muster.core.floor.messages import FloorGrant, Immobility, Stall, Strip
 from muster.core.ledger.state import DOCK, TOOL, ZONE
 from muster.core.progress.failures import RepeatedFailures
-from muster.core.progress.headway import Headway
+from muster.core.progress.headway import STRIDE_M, Headway
 from muster.core.progress.monitor import IN_TRAFFIC, PERIOD_S
 from muster.core.progress.obstructions import wait_for
 from muster.core.progress.recovery import STALL_S, expected_s
-from muster.core.types import OUT_OF_RETRIES, STOPPED, STUCK, Instant, Outcome, Pose2D
+from muster.core.types import OUT_OF_RETRIES, STOPPED, STUCK, Instant, Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
 
 MOST_CHARACTERS = 120
@@ -62,6 +63,9 @@ class Waiting:
         self._task_id = ''
         self._goals: Strip | None = None
         self._goal: object = None
+        self._gave_way: deque[tuple[object, Pose2D]] = deque(maxlen=16)
+        """The aims from which the body has lately turned for a person, and where."""
+        self._is_pacing = False
         self._immobile_since = math.inf
         self._waited_s = 0.0
         self._obstructed_at = self._stood_by_choice_at = self._queued_at = -math.inf
@@ -178,9 +182,8 @@ class Waiting:
         """Returns the time [s] without progress."""
         report, request = self._state.report, self.body.floor
         goals = request.goals if request is not None else None
-        # Another attempt at an errand is no progress, and neither is another free spot, or one
-        # on which the body lets a person pass.
-        if self.body.wait is None or self.body.wait.kind is not WaitKind.PERSON:
+        # Another attempt at an errand is no progress, and neither is another free spot.
+        if not self._gives_way_again(running, goals):
             if goals != self._goals and not (goals and self._is_before_zone(goals)):
                 self._goal = goals and goals.centimetres[-2:]
             self._goals = goals
@@ -201,6 +204,18 @@ class Waiting:
             is_late = overdue_s > self._config.recovery.dock.reroute_s
             self._state.charging.is_stuck = is_late or running.blocker is not None
         return stalled_s
+
+    def _gives_way_again(self, running: Running, goals: Strip | None) -> bool:
+        """Whether the body makes room for a person where it has done so before, on the way to the
+        same goal. Its waiting spot is then no new aim, since it has gained no ground."""
+        if self.body.wait is None or self.body.wait.kind is not WaitKind.PERSON:
+            self._is_pacing = False
+        elif goals != self._goals and not self._is_pacing:
+            aim, here = (running.task_id, self._goal), self._state.report.pose
+            spots = (at for one, at in self._gave_way if one == aim)
+            self._is_pacing = any(separation(at, here) < STRIDE_M for at in spots)
+            self._gave_way.append((aim, here))
+        return self._is_pacing
 
     def _is_before_zone(self, goals: Strip) -> bool:
         """Whether the last goal is only where the body would queue, and so is no new aim."""
