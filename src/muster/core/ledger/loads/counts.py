@@ -146,9 +146,13 @@ def _count_departure(
         _book(state, name, 'take', after or before)
     else:
         _list(state, name, before.name, has_arrived=False)
-    if has_unknown(state, name) and not station.config.is_reported:
-        # A listed load says nothing about those that robots have missed here.
-        state.stations[name] = replace(state.stations[name], misses=station.misses)
+    _keep_misses(state, name, station.misses)
+
+
+def _keep_misses(state: LedgerState, name: str, misses: int) -> None:
+    """A named load that leaves says nothing about those that robots have missed in a station."""
+    if has_unknown(state, name) and not state.stations[name].config.is_reported:
+        state.stations[name] = replace(state.stations[name], misses=misses)
 
 
 def _is_of_done_task(state: LedgerState, row: LoadRow) -> bool:
@@ -187,6 +191,7 @@ def _count_unlisted(state: LedgerState, name: str, row: LoadRow) -> None:
         _list(state, name, row.name, has_arrived=False)
     elif has_unknown(state, name, apart_from=_station_of(state, row) == name):
         change_stock(state, name, -1, row.name)
+        _keep_misses(state, name, 0 if row.name.startswith(UNNAMED) else station.misses)
     elif row.report.is_assumed:  # It has not seen that it took one of the listed loads.
         take_unknown(state, name)
 

@@ -77,7 +77,10 @@ def may_lie_in(state: LedgerState, load: str, station: str) -> bool:
     task = state.tasks.get(row.task_id) if row is not None else None
     if row is None or row.location != Location.ROBOT:
         return row is None or (row.location, row.holder) != (Location.STATION, station)
-    return task is None or task.state is not TaskState.EXECUTING
+    if task is None or task.state is not TaskState.EXECUTING:
+        return True
+    # Another robot may have the task by now, and the old holder may never report again.
+    return state.all_have(Feature.LOAD_MOVES) and not task.is_at_work(row.holder)
 
 
 def _note_product(state: LedgerState, name: str) -> None:
