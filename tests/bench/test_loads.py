@@ -63,6 +63,9 @@ ONCE_FAILED = {
     4529: 'the checker took a load for unreported that was booked before the hands opened',
     4570: 'the checker did not take a robot that has left the team for an obstacle on a stop',
     4666: 'an alert did not name the container that a mission waited for',
+    5056: 'the pick of one named load ended the doubt about another that robots had missed',
+    5148: 'a station could not name a load that the table had on a robot that had left',
+    5335: 'the checker forgot where a robot had fallen silent as soon as it was heard again',
 }
 
 

@@ -199,7 +199,8 @@ class Alerts:
         if place not in world.places or drives_unheard or not truth.holds(robot, Fact.STANDING):
             return True
         places, spots = list(map(world.pose_of, world.places)), truth.spots_of(robot)
-        spots.append(truth.tracks[robot].heard_pose)
+        if truth.held(robot, Fact.SILENT, Fact.CUT_OFF):
+            spots.append(truth.tracks[robot].lost_pose)
         for lift in world.lifts.values() if truth.held(robot, Fact.CUT_OFF) else ():
             cabins = list(map(world.pose_of, lift.places))  # It may have ridden on unheard.
             spots += cabins * any(separation(spots[0], at) < lift.width / 2 for at in cabins)

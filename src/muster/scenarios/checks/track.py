@@ -20,6 +20,8 @@ class Track:
     def __init__(self, pose: Pose2D) -> None:
         self.pose = self.heard_pose = pose
         """Where it is, and where it was when the team could last hear it."""
+        self.lost_pose = pose
+        """Where it was last heard before its latest silence."""
         self.work: object = None
         """Identifies its task and step, but not the attempt: a new attempt is no progress."""
         self.stalled_s = 0.0

@@ -177,6 +177,8 @@ class Truth:
         for name, track in self.tracks.items():
             if not self.holds(name, Fact.SILENT, Fact.CUT_OFF):
                 track.heard_pose, track.heard_at = track.pose, self.now
+            else:
+                track.lost_pose = track.heard_pose
         is_starting = run.links.changed_at <= PERIOD_S and self.now < STALLS_S
         if not is_starting and (run.terrain.obstacles or any(x not in ROUTINE for x, _ in facts)):
             self.disturbed_at = self.now
