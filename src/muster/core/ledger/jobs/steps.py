@@ -19,7 +19,7 @@ from muster.core.conditions import MissingValueError, holds, value_of
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import make_tasks
-from muster.core.ledger.loads.history import container_of
+from muster.core.ledger.loads.history import container_of, newest_of
 from muster.core.ledger.loads.table import Location
 from muster.core.ledger.missions import end_step, set_step_status
 from muster.core.ledger.state import Change, LedgerState
@@ -29,6 +29,7 @@ from muster.core.loads import (
     DROP,
     PARCEL,
     PICK,
+    UNNAMED,
     LoadEvent,
     is_needless_drop,
     named_load,
@@ -159,6 +160,8 @@ def _own_load(state: LedgerState, task: Task, visits: Sequence[Visit], index: in
     earlier = [one for one in visits if station and one.station == station and one.step < index]
     taken = {name for one in earlier if one.action == 'take' for name in one.loads}
     put = [name for one in earlier if one.action == 'put' for name in one.loads]
+    if put and state.all_have(Feature.LOAD_MOVES):
+        put = _truly_put(task, station, put)
     filled = [container_of(task, x) for x in steps[:index] if x.into and x.stops[-1:] == source]
     for name in (*filled, *(one for one in put if one not in taken)):
         if (row := state.loads.outermost(name)) is None:
@@ -174,6 +177,14 @@ def _own_load(state: LedgerState, task: Task, visits: Sequence[Visit], index: in
         if not (is_replaced or (is_delivered and row.task_id == task.id)):
             return row.name
     return ''
+
+
+def _truly_put(task: Task, station: str, booked: list[str]) -> list[str]:
+    """Prefer the loads that a robot has reported in a station. A visit also lists a load that an
+    earlier attempt has picked up and left behind."""
+    reports = (x for x in newest_of(task).values() if not x.name.startswith(UNNAMED))
+    there = [x.name for x in reports if (x.event, x.place) == (LoadEvent.DELIVERED, station)]
+    return [name for name in booked if name in there] or there or booked
 
 
 def _container_flaw(state: LedgerState, task: Task, step: Step) -> str:
