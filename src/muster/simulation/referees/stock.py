@@ -33,6 +33,7 @@ from functools import partial
 from muster.core.alerts import Subject
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.status.loads import shown_loads
+from muster.core.coordinator.status.stations import MOST_MISSES
 from muster.core.ledger.commands import ApplyRequest, Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.loads.table import LoadRecord, Location
@@ -205,6 +206,7 @@ class StockChecker(Checker):
         names = {one.name for one in self.alerted() if one.kind in ('load', 'station')}
         if self._rested_s() < ALERT_S:
             names.update(k for k, x in records.items() if x.history[-1].event in UNDER_WAY)
+            names.update(k for k, x in self._run.ledger.stations.items() if x.misses > MOST_MISSES)
         for name in names:
             yield from (name, place_at(self._run, self._parcels.lying_at(name)))
             yield from (records[name].holder,) if name in records else ()
