@@ -145,9 +145,8 @@ class PeopleKeeper:
             return view.people
         places = [one.at for one in view.remembered]
         self._remembered = [lost_track(one, now, self.stated.speed) for one in view.remembered]
-        self._in_the_open = [
-            lost_track(one, now, self.stated.speed) for one in view.remembered if not one.is_hidden
-        ]
+        pairs = zip(self._remembered, view.remembered, strict=True)
+        self._in_the_open = [track for track, one in pairs if not one.is_hidden]
         self._avoided = [one.at for one in view.remembered if one.unseen_s < KEEP_S]
         if view.people is None:
             return None

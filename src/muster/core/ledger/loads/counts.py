@@ -191,7 +191,8 @@ def _count_unlisted(state: LedgerState, name: str, row: LoadRow) -> None:
         _list(state, name, row.name, has_arrived=False)
     elif has_unknown(state, name, apart_from=_station_of(state, row) == name):
         change_stock(state, name, -1, row.name)
-        _keep_misses(state, name, 0 if row.name.startswith(UNNAMED) else station.misses)
+        if not row.name.startswith(UNNAMED):
+            _keep_misses(state, name, station.misses)
     elif row.report.is_assumed:  # It has not seen that it took one of the listed loads.
         take_unknown(state, name)
 
