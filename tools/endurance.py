@@ -5,7 +5,8 @@
 
 The run passes if every task was done, every fault took effect, no process grew once its buffers
 were full, and the team left no process or file behind. Two robots are never killed, so that their
-memory is followed through the whole run.
+memory is followed through the whole run. A leader holds some megabytes of plans, so a robot is
+compared with itself in the same role. Every sample is kept in `usage.jsonl` in the run's folder.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from __future__ import annotations
 import argparse
 import itertools
 import json
+import math
 import os
 import random
 import signal
@@ -32,6 +34,7 @@ import psutil
 
 from muster.client import Client, NoTeamError, OutcomeUnknownError
 from muster.core.types import TaskState
+from muster.runtime.spare_memory import AFTER_S, TRIM_S
 
 MUSTER = Path(sys.executable).with_name('muster')
 FILL_MINUTES, FILL_TASKS = 60, 2000
@@ -51,6 +54,11 @@ FAULTS = (
     'g1_3 message_loss --duration 30',
 )
 KILLED = {fault.split()[0] for fault in FAULTS if 'kill' in fault}
+FOLLOWED = {fault.split()[0] for fault in FAULTS} - KILLED
+SETTLING = math.ceil((AFTER_S + TRIM_S) / SAMPLE_S) + 1
+"""Samples within which a robot has returned the memory of a term as the leader."""
+MOST_ELECTIONS = 40
+"""To let both followed robots lead. Each election has three candidates."""
 
 
 class Use(NamedTuple):
@@ -63,6 +71,33 @@ class Use(NamedTuple):
 
 MOST_GROWTH = Use(megabytes=2.0, descriptors=4, threads=2)
 """From the first to the last third of the time that is judged."""
+
+
+class Sample(NamedTuple):
+    """What the processes that are never killed hold at one moment."""
+
+    leader: str
+    uses: Mapping[str, Use]
+
+
+def by_role(samples: Sequence[Sample], first: int = 0) -> dict[str, list[Use]]:
+    """Return each process's series from sample `first` on.
+
+    A robot has one series as a follower, which shows what its terms leave behind, and one for each
+    term as the leader. The samples after a change of role belong to none.
+    """
+    series, term = defaultdict(list), 0
+    for number, (leader, uses) in enumerate(samples[first:], start=first):
+        recent = [one.leader for one in samples[max(number + 1 - SETTLING, 0) : number + 1]]
+        term += len(set(recent[-2:])) - 1
+        for name, use in uses.items():
+            if name not in FOLLOWED:
+                series[name].append(use)
+            elif name not in recent:
+                series[f'{name} as a follower'].append(use)
+            elif set(recent) == {leader}:
+                series[f'{name} as leader number {term + 1}'].append(use)
+    return series
 
 
 def growth(samples: Sequence[Use]) -> Use:
@@ -95,6 +130,7 @@ class Team:
     def __init__(self, up: psutil.Process, told: Mapping[str, str], client: Client) -> None:
         self.problems: list[str] = []
         self.asked: list[str] = []
+        self.samples: list[Sample] = []
         self.processes: set[psutil.Process] = set()
         self.segments: set[Path] = set()
         """Of shared memory, which these processes own."""
@@ -105,7 +141,7 @@ class Team:
         self._faulted_at = time.monotonic()
         self._lasting = by_name((up, *up.children(recursive=True)))
 
-    def work(self, fault_s: float) -> dict[str, Use]:
+    def work(self, fault_s: float) -> None:
         """Keep the team busy for `SAMPLE_S`, and measure the processes that are never killed."""
         end = time.monotonic() + SAMPLE_S
         while time.monotonic() < end:
@@ -117,9 +153,20 @@ class Team:
         # A dashboard that nobody asks does not follow the tasks.
         urllib.request.urlopen(f'{self._told["dashboard"].rstrip("/")}/metrics', timeout=30).read()
         self._note_processes()
-        return {
-            name: _use(one) for name, one in self._lasting.items() if name.split()[0] not in KILLED
-        }
+        self._take_sample()
+
+    def lead_in_turn(self, fault_s: float) -> None:
+        """Pause leaders until each followed robot has led. A first term loads code that stays."""
+        waiting, elections = set(FOLLOWED), 0
+        while waiting and elections < MOST_ELECTIONS:
+            self.work(fault_s)
+            leader = self.samples[-1].leader
+            if {one.leader for one in self.samples[-2 * SETTLING :]} == {leader}:
+                waiting.discard(leader)
+            if leader and waiting and leader not in waiting:
+                self._inject(f'{leader} process_pause --duration 6')
+                elections += 1
+        self.problems += (f'{robot} never led for long' for robot in sorted(waiting))
 
     def finish(self) -> None:
         """Wait for the open tasks, and look for every task in the ledger and the archives."""
@@ -129,6 +176,15 @@ class Team:
         tasks = self._client.tasks(limit=None)
         self.problems += undone(self.asked, [(one.request_id, one.state) for one in tasks])
         self._note_processes()
+
+    def _take_sample(self) -> None:
+        leader = ''
+        with suppress(NoTeamError, OutcomeUnknownError):
+            leader = self._client.status().team.leader
+        uses = {x: _use(one) for x, one in self._lasting.items() if x.split()[0] not in KILLED}
+        self.samples.append(Sample(leader, uses))
+        with Path(self._told['folder'], 'usage.jsonl').open('a') as file:
+            print(json.dumps([time.time(), len(self.asked), leader, uses]), file=file)
 
     def _count_open(self) -> int:
         # Without a leader the answer may not come, and the tasks then count as open.
@@ -196,17 +252,24 @@ def _use(process: psutil.Process) -> Use:
 def endure(team: Team, given: argparse.Namespace) -> None:
     """Fill the buffers, measure, and let the work run out."""
     began = time.monotonic()
-    while time.monotonic() - began < 60 * given.fill_minutes or len(team.asked) < given.fill_tasks:
-        team.work(given.fault_seconds)
+
+    def fill(share: float) -> None:
+        end = began + share * 60 * given.fill_minutes
+        while time.monotonic() < end or len(team.asked) < share * given.fill_tasks:
+            team.work(given.fault_seconds)
+
+    fill(0.7)
+    team.lead_in_turn(given.fault_seconds)
+    fill(1.0)
     print(f'Measuring from {time.monotonic() - began:.0f} s and {len(team.asked)} tasks on')
-    samples = defaultdict(list)
-    end = time.monotonic() + 60 * given.minutes
+    first, end = len(team.samples), time.monotonic() + 60 * given.minutes
     while time.monotonic() < end:
-        for name, use in team.work(given.fault_seconds).items():
-            samples[name].append(use)
-    for name, uses in samples.items():
-        print(f'{name:40}{uses[-1].megabytes:7.1f} MB {growth(uses).megabytes:+6.1f} MB')
-    team.problems += grown(samples)
+        team.work(given.fault_seconds)
+    series = by_role(team.samples, first)
+    for name, uses in series.items():
+        last, more = uses[-1].megabytes, growth(uses).megabytes
+        print(f'{name:40}{last:7.1f} MB {more:+6.1f} MB in {len(uses)} samples')
+    team.problems += grown(series)
     team.finish()
 
 
