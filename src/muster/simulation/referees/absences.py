@@ -81,7 +81,10 @@ class Absences:
                 self.present.pop(name, None)
                 continue
             if name not in self.present:
-                self.present[name] = Absence(name, now, now)
+                # A contact that was too short for news leaves the team with its former guess.
+                lately = (x for x in self.recent if x.robot == name and now - x.seen_s <= NEWS_S)
+                spots = [at for one in lately for at in one.spots]
+                self.present[name] = Absence(name, now, now, [*dict.fromkeys(spots)])
                 self.recent.append(self.present[name])
             self._extend(self.present[name], doing, before, now)
 
