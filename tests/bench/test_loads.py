@@ -67,6 +67,7 @@ ONCE_FAILED = {
     5148: 'a station could not name a load that the table had on a robot that had left',
     5335: 'the checker forgot where a robot had fallen silent as soon as it was heard again',
     5589: 'the checker did not wait for the alert about a station in which robots miss a load',
+    5605: 'a task of a squad that had lost power stated no cause',
     5675: 'a mission fetched from a machine a load that its first attempt had left on the shelf',
     5727: 'the same, after which it put the wrong load into the next machine',
 }

@@ -60,6 +60,7 @@ class WaitKind(str, enum.Enum):
     OUTCOME = 'outcome'
     PERSON = 'person'
     LOAD = 'load'
+    CONTACT = 'contact'
     OTHER = 'other'
 
     @classmethod
@@ -97,6 +98,7 @@ _WORDS = {
     WaitKind.STATION: '{by}, which is {detail}',
     WaitKind.OUTCOME: 'somebody to say whether {detail} was done',
     WaitKind.LOAD: '{by} to set {detail} down',
+    WaitKind.CONTACT: '{by} to be heard again, or to be given up',
     WaitKind.ROBOT: 'a robot',
     WaitKind.SKILL: 'its skill {by}, which reports no progress',
 }

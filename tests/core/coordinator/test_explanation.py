@@ -362,3 +362,23 @@ def test_a_robot_says_that_its_task_waits_while_it_makes_way() -> None:
     found = robot.machine.explain(task.id)
     assert found is not None
     assert [(one.kind, one.detail) for one in found.waits] == [(WaitKind.QUEUE, walk)]
+
+
+def test_a_task_waits_for_contact_only_while_its_robot_is_silent() -> None:
+    team = team_at_work()
+    robot = team.others(team.leader)[0]
+    team.submit('q1', robot=robot)
+    team.run(1.0)
+    team.work(robot, TASK, 1)
+    team.run(0.5)
+
+    def waits() -> list[tuple[WaitKind, str]]:
+        return [(one.kind, one.blocked_by) for one in told_by(team, team.leader, TASK).waits]
+
+    assert (team.task(TASK).state, waits()) == (TaskState.EXECUTING, [])
+    team.loses = cut_off(robot)
+    team.run_until(lambda: bool(waits()), within_s=5.0)
+    assert (team.task(TASK).robot, waits()) == (robot, [(WaitKind.CONTACT, robot)])
+    team.loses = lambda *_: False
+    team.run(0.5)
+    assert (WaitKind.CONTACT, robot) not in waits()

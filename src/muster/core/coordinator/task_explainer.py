@@ -57,7 +57,11 @@ class TaskExplainer:
                 waits.append(Wait(WaitKind.QUEUE, task.robot, errand))
             if task.robot == config.me and (standby := self._performer.standby(now)):
                 waits.append(standby)
-        return explain(ledger, task_id, now.node, unplaced, missing, barred, waits)
+
+        def is_overdue(robot: RobotId) -> bool:
+            return term is not None and term.watch.is_overdue(robot, now.steady)
+
+        return explain(ledger, task_id, now.node, unplaced, missing, barred, waits, is_overdue)
 
     def _errand_of(self, robot: RobotId, watch: Watch | None) -> str:
         """What a robot is doing that is neither a task nor a charge, if this robot can know."""

@@ -470,6 +470,6 @@ class Host:
                 below and above and (above.attempt, not above.is_held) > (below.order, False)
             )
             if found is None or found.state.is_final or is_taken_back:
-                found = station.explain(task_id, self.time.now.node, obstructions) or found
+                found = station.explain(task_id, self.time.now, obstructions) or found
             below = above
         return found

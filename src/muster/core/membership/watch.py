@@ -115,6 +115,10 @@ class Watch:
         seen = self._sightings.get(robot)
         return now - (seen.heard_at if seen else self._since)
 
+    def is_overdue(self, robot: RobotId, now: float) -> bool:
+        """Whether a robot has been silent for the detection time, all of it under this watch."""
+        return self.silence(robot, now) > self._config.detection_s
+
     def is_foreseeable(self, robot: RobotId, now: float) -> bool:
         """The newest heartbeat tells how the robot would bid, and none is overdue."""
         seen = self._sightings.get(robot)

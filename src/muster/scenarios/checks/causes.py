@@ -186,6 +186,9 @@ class Causes:
                 return self._of_station(task, wait)
             case WaitKind.LOAD:
                 return only_if(truth.run.terrain.parcels.all_held_by(by), by)
+            case WaitKind.CONTACT:
+                named = (x for x, robot in truth.run.robots.items() if by in (x, robot.squad))
+                return only_if(any(truth.held(x, Fact.CUT_OFF) for x in named), LEADER)
             case WaitKind.OUTCOME:
                 return only_if(truth.held(task.id, Fact.UNREPORTED), task.id)
             case WaitKind.CONFIRMATION:

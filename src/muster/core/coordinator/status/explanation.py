@@ -11,7 +11,7 @@ that the leader knows from its last auction, and hands in.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 
 import msgspec
@@ -81,6 +81,7 @@ def explain(
     missing: str = '',
     barred: str = '',
     of_route: Iterable[Wait] = (),
+    is_overdue: Callable[[RobotId], bool] = lambda _: False,
 ) -> Explanation | None:
     """Explain a task; None when the ledger has no such task.
 
@@ -91,6 +92,7 @@ def explain(
     missing : a skill, place, tool or capability of the task that this robot's files lack.
     barred : the areas that bar its stops at present, in words.
     of_route : its waits for closed lanes, and for robots that block the floor.
+    is_overdue : whether a robot or a squad has fallen silent, which only its leader knows.
     """
     task = ledger.tasks.get(task_id)
     if task is None:
@@ -101,6 +103,9 @@ def explain(
     full = account if auction is None else with_auction(account, auction)
     crew = () if is_waiting else task.crew or ((task.robot,) if task.robot else ())
     waits = list(_awaited(ledger, task, now))
+    if task.is_held:
+        members = (one for one in _without(crew, task.ended) if one not in ledger.vehicles)
+        waits += (Wait(WaitKind.CONTACT, one) for one in members if is_overdue(one))
     if is_waiting:
         waits += (*_barring_rules(account, barred), *_missing_in_files(account, missing))
     if task.state in (TaskState.PENDING, TaskState.AWARDED):

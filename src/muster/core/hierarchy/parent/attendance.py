@@ -83,6 +83,9 @@ class Attendance:
     def is_alive(self, unit: GroupId, now: Instant) -> bool:
         return self._watch.is_alive(unit, now.steady)
 
+    def is_overdue(self, unit: GroupId, now: Instant) -> bool:
+        return self._watch.is_overdue(unit, now.steady)
+
     def silence(self, unit: GroupId, now: Instant) -> float:
         """[s] since the unit was heard, or since the election."""
         return self._watch.silence(unit, now.steady)

@@ -44,7 +44,7 @@ from muster.core.membership.clocks import ClockReport
 from muster.core.membership.units import AskThere, HomeAsked, UnitReport
 from muster.core.progress.obstructions import Obstructions
 from muster.core.services.interface import NO_SERVICES, Services
-from muster.core.types import Instant, Request, RobotId, TaskId
+from muster.core.types import GroupId, Instant, Request, RobotId, TaskId
 
 PACE = 2.0
 """Groups above the squads take twice as long to replace a leader, and to say what is committed:
@@ -196,21 +196,20 @@ class Station:
         return draw_units(self.config, self.group, self.replica, attendance, now)
 
     def explain(
-        self, task_id: TaskId, at: float, obstructions: Obstructions | None = None
+        self, task_id: TaskId, now: Instant, obstructions: Obstructions | None = None
     ) -> Explanation | None:
-        """Why a task is with the squad that has it, or with none.
-
-        Parameters
-        ----------
-        at : [s] node time.
-        """
-        task = self.ledger.tasks.get(task_id)
+        """Why a task is with the squad that has it, or with none."""
+        task, at, leading = self.ledger.tasks.get(task_id), now.node, self.directorate
         missing = UnknownWork(self.config).of(task) if task is not None else ''
         barred = barring_areas(task, self.config, at) if task is not None else ''
         known = obstructions or Obstructions()
         of_route = route_waits(task, self.config, self.ledger, known) if task else ()
         refused = next(filter(None, (one.account(task_id) for one in self.services)), None)
-        return explain(self.ledger, task_id, at, refused, missing, barred, of_route)
+
+        def is_overdue(unit: GroupId) -> bool:
+            return leading is not None and leading.attendance.is_overdue(unit, now)
+
+        return explain(self.ledger, task_id, at, refused, missing, barred, of_route, is_overdue)
 
     def _note_leader(self, now: Instant) -> None:
         if self._role.follow(self.replica, now):
