@@ -54,6 +54,26 @@ def test_a_jump_is_more_than_the_body_can_have_moved(
         assert bool(check.problem) == (max(more_m, more_rad) > 0)
 
 
+@pytest.mark.parametrize(
+    ('commands', 'metres'),
+    [
+        ({10: Twist2D(wz=0.5)}, 0.0),
+        ({10: Twist2D(0, 0.2)}, 0.85 * 0.2),
+        ({5: Twist2D(0.6), 10: Twist2D(0.2)}, 0.85 * 0.2),
+        ({9.4: Twist2D(0.6), 10: Twist2D(wz=0.5)}, 0.75 * 0.6),
+        ({9.9: Twist2D(0.1), 10: Twist2D(5.0)}, 1.35 * 0.6),
+    ],
+    ids=['turning', 'slow', 'fast long ago', 'still braking', 'beyond its top speed'],
+)
+def test_during_a_gap_a_body_walks_no_faster_than_it_was_told(commands, metres):
+    for more_m in (-0.01, 0.01):
+        check = started()
+        for now, command in commands.items():
+            check.note_command(command, now)
+        check.update(view(START + 0.25 + 0.3 + metres + more_m, 1.0), 12.0)
+        assert bool(check.problem) == (more_m > 0)
+
+
 @pytest.mark.parametrize('senses', [{'sensed_age_s': 0.5}, {'pose_time_s': 10.0}])
 def test_motion_is_judged_by_when_the_pose_was_measured(senses):
     check = started()

@@ -50,7 +50,6 @@ from muster.execution.floor_guard import FloorGuard
 from muster.execution.limits import Cause, permit
 from muster.execution.people.keeper import PERSON
 from muster.execution.people.lookout import Lookout
-from muster.execution.pilot import STANDING
 from muster.execution.quick_init import quick_init
 from muster.execution.safeguards.dead_man import DeadMan
 from muster.execution.safeguards.drive_bounds import DriveBounds
@@ -351,8 +350,7 @@ class SkillExecutor:
         if parts.lookout is not None:
             self._note_surroundings(parts.lookout, situation)
         self.wait = self._stated_wait(of_work, situation)
-        if step.command != STANDING:
-            self.pose_check.commanded_at = site_now
+        self.pose_check.note_command(step.command, site_now)
         is_keeping_place = situation.source is Source.PLACE_KEEPING
         return Output(
             _with_cause(step, causes),

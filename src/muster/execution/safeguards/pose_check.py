@@ -40,15 +40,16 @@ from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.messages import UNKNOWN_LEVEL, Doubt, FloorGrant, Strip
 from muster.core.types import Pose2D
 from muster.execution.held_floor import HeldFloor
-from muster.execution.skills import BodyView
+from muster.execution.pilot import STANDING
+from muster.execution.skills import BodyView, Twist2D
 
 JUMP_M, JUMP_RAD = 0.25, 0.5
 """[m] and [rad] between two readings that count as a jump, beyond what a body moves meanwhile."""
 SPARE_SPEED, TURN_RATE = 0.5, 2.0
 """[m/s] above its usual speed, and [rad/s], at which a body may move when it is pushed."""
 GAP_S, CREEPS_S = 1.5, 0.6
-"""After a gap of so long [s] in the readings, only the time in which the body was commanded counts
-as time to walk. It may have been pushed for the second time [s]."""
+"""After a gap of so long [s] in the readings, the body has walked only for as long, and as fast,
+as it was commanded. It may have been pushed for the second time [s]."""
 FALLS_S = 2.0
 """[s] before a fall or a change of level in which a jump is a part of that."""
 SETTLES_S = 2.0
@@ -89,6 +90,8 @@ class PoseCheck:
         """An operator has vouched for the next reading."""
         self.commanded_at = -math.inf
         """When the body was last told to move."""
+        self._orders: list[tuple[float, float]] = []
+        """The time and the speed [m/s] of each command that was faster than all later ones."""
         self.is_lost = False
         """The driver knows that the body is not localised."""
         self._body = body
@@ -117,6 +120,14 @@ class PoseCheck:
         if now - self._jumped_at < FALLS_S:
             self._undo, self._settles_at = None, -math.inf
 
+    def note_command(self, command: Twist2D, now: float) -> None:
+        """Take what the body is told in each period. Only that explains a move during a gap."""
+        if command != STANDING:
+            self.commanded_at, speed = now, math.hypot(command.vx, command.vy)
+            while self._orders and self._orders[-1][1] <= speed:
+                self._orders.pop()
+            self._orders.append((now, speed))
+
     def heed(self, grant: FloorGrant | None, steady_now: float) -> None:
         """Take the controller's verdict on a pose that is not checked yet."""
         self._asked_at = min(self._asked_at, steady_now)
@@ -139,14 +150,13 @@ class PoseCheck:
             self.excuse(now)
         self._excused_at = -math.inf  # A site's clock may give two readings the same time.
         if self._last is not None and pose is not self._last[0] and not self._dispute:
-            before, then, speed, arrived_at = self._last
-            seconds, speed = max(time - then, 0.0), max(view.top_speed, speed)
-            pushed_s = seconds
+            before, then, measured, arrived_at = self._last
+            seconds, speed = max(time - then, 0.0), max(view.top_speed, measured)
+            reach_m = seconds * (speed + SPARE_SPEED)
             if seconds > GAP_S:
-                stops_s = self._body.reaction_s + speed / self._body.deceleration
-                seconds = min(seconds, max(self.commanded_at + stops_s - arrived_at, 0.0))
-                pushed_s = CREEPS_S
-            reach_m = seconds * speed + pushed_s * SPARE_SPEED
+                seconds = min(seconds, self._moves_for(self.commanded_at - arrived_at, speed))
+                walked_m = min(seconds * speed, self._ordered_m(arrived_at, measured))
+                reach_m = walked_m + CREEPS_S * SPARE_SPEED
             if self._differ(before, pose, reach_m, seconds * TURN_RATE):
                 self._jumped_at = now if self._undo is None else self._jumped_at
                 self._settles_at = now + SETTLES_S
@@ -165,6 +175,19 @@ class PoseCheck:
             )
         self.doubt = self._doubt(view)
         return pose if self._undo is None else self._undo.apply(pose)
+
+    def _moves_for(self, ordered_s: float, speed: float) -> float:
+        """[s] from a reading until a body stands, whose last command came so long [s] after it."""
+        return max(ordered_s + self._body.reaction_s + speed / self._body.deceleration, 0.0)
+
+    def _ordered_m(self, since: float, measured: float) -> float:
+        """The most [m] that the commands have let a body walk since a reading with some speed."""
+        longest_s, fastest = 0.0, measured
+        for at, speed in self._orders:
+            seconds = self._moves_for(at - since, max(speed, measured))
+            longest_s = max(longest_s, seconds)
+            fastest = max(fastest, min(speed, seconds * self._body.deceleration))
+        return longest_s * fastest if self._orders else math.inf
 
     def _doubt(self, view: BodyView) -> Doubt | None:
         needs_operator = self._undo is not None or view.is_localising or self.is_lost
