@@ -1,11 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Keeps a pilot off closed lanes, and to the direction of one-way lanes.
+"""Keeps a pilot, and a robot that walks round others, to the rules of the lanes.
 
-A pilot plans on a map that has no lanes, so it may reach its next waypoint by any way round. A
-point belongs to the nearest lanes in its sight. Whatever follows the team's own route is allowed,
-because that route may leave a closed lane or back out before an obstacle.
+Both plan on a map that has no lanes, so their way round may use a closed lane, or a one-way lane
+in the wrong direction. A point belongs to the nearest lanes in its sight. Whatever follows the
+team's own route is allowed, because that route may leave a closed lane or back out before an
+obstacle.
 """
 
 from __future__ import annotations
@@ -43,18 +44,23 @@ class LaneKeeper:
         self._was_at: Pose2D | None = None
         self._walked_m = 0.0
         """[m] of forbidden walk that no allowed walk has made up for."""
-        self._plan: tuple[tuple[Pose2D, ...], float] = ((), 0.0)
+        self._plan: tuple[tuple[Pose2D, ...], bool] = ((), True)
+        """The newest plan, and whether it is allowed."""
 
     def follow(self, start: Pose2D, goal: Pose2D) -> None:
         """Set the straight stretch of the team's route that the pilot is sent along."""
-        self._stretch, self._was_at, self._plan = (start, goal), None, ((), 0.0)
+        self._stretch, self._was_at, self._plan = (start, goal), None, ((), True)
+
+    def allows_path(self, path: Sequence[Pose2D]) -> bool:
+        """Whether a planned way along the stretch keeps to the rules."""
+        return not self._has_rules() or self._forbidden_m([*map(_point, path)]) <= SLACK_M
 
     def allows(self, leg: Leg, here: Pose2D) -> bool:
         """Whether the body may walk as a pilot wants. Call it in every period of a journey.
 
         The body's own walk counts too, because a pilot may show no plan or leave it.
         """
-        if not (self._roadmap.rules.one_way or self._roadmap.closed):
+        if not self._has_rules():
             return True
         at, was_at = _point(here), self._was_at or here
         metres = abs(at - _point(was_at))
@@ -63,13 +69,16 @@ class LaneKeeper:
             self._walked_m = max(0.0, self._walked_m + (forbidden_m or -metres))
         self._was_at = here if metres >= STEP_M / 2 else was_at
         if leg.path != self._plan[0]:
-            self._plan = (leg.path, self._forbidden_m([_point(one) for one in leg.path]))
-        if self._plan[1] > SLACK_M:
+            self._plan = (leg.path, self.allows_path(leg.path))
+        if not self._plan[1]:
             return False
         velocity = complex(leg.command.vx, leg.command.vy) * cmath.rect(1.0, here.yaw)
         if self._walked_m < SLACK_M or not velocity:
             return True
         return not self._is_forbidden(at, velocity / abs(velocity))
+
+    def _has_rules(self) -> bool:
+        return bool(self._roadmap.rules.one_way or self._roadmap.closed)
 
     def _forbidden_m(self, line: Sequence[complex]) -> float:
         total = 0.0

@@ -272,7 +272,7 @@ class Navigator:
     def _manoeuvre(self, body: BodyView, others: Array, velocities: Array) -> Twist2D | None:
         """The command that ends a standoff; None if there is none."""
         standoff, has_met = self._standoff, self._is_in_traffic(body)
-        route = standoff.begin(body, self._route, self._floor, self._patience_s, has_met)
+        route = standoff.begin(body, self._route, self._router, self._patience_s, has_met)
         self._route = route or self._route
         target = standoff.target(body)
         if target is None:

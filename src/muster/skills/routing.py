@@ -16,6 +16,7 @@ from muster.core import segments
 from muster.core.site.local_rules import Rule
 from muster.core.site.rules import Penalty, RouteConditions, lane
 from muster.core.types import OBSTACLE, Blocker, ConfigurationError, Pose2D, Stop, separation
+from muster.execution.lane_keeper import LaneKeeper
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import routes_of
@@ -150,6 +151,12 @@ class Router:
             return False
         entered = self._first_zone(here, beyond)
         return not entered or entered == self._first_zone(here, corner, beyond)
+
+    def allows_detour(self, way: Sequence[Pose2D]) -> bool:
+        """Whether a way between two points of a route keeps to closed and one-way lanes."""
+        keeper = LaneKeeper(self._roadmap)
+        keeper.follow(way[0], way[-1])
+        return keeper.allows_path(way)
 
     def _first_zone(self, *way: Pose2D) -> str:
         return self.zones.ahead(way, math.inf)[0]

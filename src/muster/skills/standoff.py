@@ -19,7 +19,7 @@ from muster.core.traffic.detour import way_round
 from muster.core.traffic.spots import is_taken
 from muster.core.types import Pose2D
 from muster.execution.skills import BodyView
-from muster.runtime.files.floor import BODY_M, Floor
+from muster.runtime.files.floor import BODY_M
 from muster.skills.routing import Router, distance_to_line, gap, span
 
 STANDOFF_M = 1.6
@@ -65,12 +65,18 @@ class Standoff:
         return now_s < self._until_s
 
     def begin(
-        self, body: BodyView, route: Sequence[Pose2D], floor: Floor, since_s: float, has_met: bool
+        self,
+        body: BodyView,
+        route: Sequence[Pose2D],
+        router: Router,
+        since_s: float,
+        has_met: bool,
     ) -> tuple[Pose2D, ...]:
         """Begin a manoeuvre if one is due, and return the route that follows it; else none.
 
         Parameters
         ----------
+        router : has planned the route, under the present conditions.
         since_s : when the body last made headway.
         has_met : somebody nearby has moved lately, and so is no obstacle.
         """
@@ -83,9 +89,10 @@ class Standoff:
         other = min(ahead, key=lambda at: span(at, here), default=None)
         if other is None or self._zones.at(here):
             return ()
-        if rest := self._go_round(body, route, floor):
+        if rest := self._go_round(body, route, router):
             self._until_s = now + ROUND_S
             return rest
+        floor = router.floor_at(here)
         ranks = [(round(floor.room_at(at), 1), at.x + at.y) for at in (here, other)]
         is_due = (has_met and ranks[0] > ranks[1]) or stuck_s >= SECOND_S
         spot = self._spot(body, other) if is_due and not self._has_tried(other, now) else None
@@ -112,8 +119,9 @@ class Standoff:
         return None
 
     def _go_round(
-        self, body: BodyView, route: Sequence[Pose2D], floor: Floor
+        self, body: BodyView, route: Sequence[Pose2D], router: Router
     ) -> tuple[Pose2D, ...]:
+        floor = router.floor_at(body.pose)
         least_m = min(BODY_M, floor.room_at(body.pose))
         for metres in REJOINS_M:
             point, rest = _along(body.pose, route, metres)
@@ -124,8 +132,13 @@ class Standoff:
                 PASSING_M,
                 lambda at: floor.clearance(at) >= least_m,
             )
-            crossed, _ = self._zones.ahead((body.pose, *self._round), math.inf)
-            if self._round and crossed in ('', self._zones.at(point)):
+            way = (body.pose, *self._round)
+            crossed, _ = self._zones.ahead(way, math.inf)
+            if (
+                self._round
+                and crossed in ('', self._zones.at(point))
+                and router.allows_detour(way)
+            ):
                 return rest
         self._round = ()
         return ()
