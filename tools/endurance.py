@@ -58,7 +58,7 @@ FOLLOWED = {fault.split()[0] for fault in FAULTS} - KILLED
 SETTLING = math.ceil((AFTER_S + TRIM_S) / SAMPLE_S) + 1
 """Samples within which a robot has returned the memory of a term as the leader."""
 MOST_ELECTIONS = 40
-"""To let both followed robots lead. Each election has three candidates."""
+"""To let the followed robots lead. An election has at least two candidates."""
 
 
 class Use(NamedTuple):
@@ -156,8 +156,9 @@ class Team:
         self._take_sample()
 
     def lead_in_turn(self, fault_s: float) -> None:
-        """Pause leaders until each followed robot has led. A first term loads code that stays."""
-        waiting, elections = set(FOLLOWED), 0
+        """Pause leaders until each followed voter has led. A first term loads code that stays."""
+        voters = {robot for one in self._client.survey().squads.values() for robot in one.voters}
+        waiting, elections = FOLLOWED & voters, 0
         while waiting and elections < MOST_ELECTIONS:
             self.work(fault_s)
             leader = self.samples[-1].leader

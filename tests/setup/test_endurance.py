@@ -51,12 +51,18 @@ def test_a_robot_is_compared_with_itself_in_the_same_role(leak, findings):
 
 
 @pytest.mark.parametrize(
-    ('winners', 'never_led'),
-    [(['g1_1', 'g1_3', '', 'g1_2', 'g1_4'], []), (['g1_1', 'g1_3'], ['g1_4'])],
+    ('winners', 'learner', 'never_led'),
+    [
+        (['g1_1', 'g1_3', '', 'g1_4'], 'g1_2', []),
+        (['g1_1', 'g1_3', '', 'g1_2'], 'g1_4', []),
+        (['g1_1', 'g1_3'], 'g1_2', ['g1_4']),
+    ],
 )
-def test_leaders_are_paused_until_both_followed_robots_have_led(winners, never_led):
-    elected = itertools.cycle(winners)
+def test_leaders_are_paused_until_each_followed_voter_has_led(winners, learner, never_led):
+    elected, voters = itertools.cycle(winners), {'g1_1', 'g1_2', 'g1_3', 'g1_4'} - {learner}
+    survey = SimpleNamespace(squads={'g1_1': SimpleNamespace(voters=voters)})
     team = SimpleNamespace(samples=[], problems=[], leader=next(elected))
+    team._client = SimpleNamespace(survey=lambda: survey)
 
     def work(_):
         team.samples.append(Sample(team.leader, {}))
@@ -69,7 +75,7 @@ def test_leaders_are_paused_until_both_followed_robots_have_led(winners, never_l
     team.work, team._inject = work, pause
     Team.lead_in_turn(team, 180)
     assert [text.split()[0] for text in team.problems] == never_led
-    for robot in FOLLOWED.difference(never_led):
+    for robot in FOLLOWED - {learner, *never_led}:
         assert sum(one.leader == robot for one in team.samples) > 12
 
 
