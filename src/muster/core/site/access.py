@@ -19,6 +19,7 @@ import numpy as np
 
 from muster.core.site.graph import SAME_M, LaneGraph, Projection
 from muster.core.site.local_rules import Obeyed
+from muster.core.site.pose_cache import PoseCache
 from muster.core.site.rules import IsClear, Penalty, RouteConditions, lane
 from muster.core.types import Pose2D
 
@@ -34,7 +35,6 @@ BLOCKED_M = float(2**20)
 """Cost of passing a blocker. It exceeds any detour, and is taken out of reported distances."""
 BESIDE_GOAL_M = 1.0
 """[m] from a goal within which a blocker does not count: it may be why the robot goes there."""
-CACHED_POSES = 4096
 CORNER_M = 0.35
 """[m] of clearance without which a route does not cut the corner between a pose and its lane."""
 ASIDE_M = 1.25
@@ -101,8 +101,8 @@ class Access:
             if ends in graph.segment_of:
                 (spot,) = graph.project(at, np.array([graph.segment_of[ends]]))
                 self._tolls.setdefault(spot.segment, []).append((spot, metres))
-        self._spots: dict[tuple[float, float, str], list[Projection]] = {}
-        self._links: dict[tuple[tuple[float, float, str], bool], list[Link]] = {}
+        self._joined: PoseCache[tuple[list[Projection], dict[bool, list[Link]]]] = PoseCache()
+        """The spots of a pose, and its links as a start and as a goal."""
 
     def extra_costs(self) -> dict[int, float]:
         """[m] by segment for walking all of it; inf where it is closed."""
@@ -125,13 +125,8 @@ class Access:
 
     def spots(self, pose: Pose2D) -> list[Projection]:
         """Where a pose joins, nearest first; none for a pose that is off the roadmap."""
-        key = self._graph.key(pose)
-        if key not in self._spots:
-            if len(self._spots) >= CACHED_POSES:
-                self._spots.clear()
-                self._links.clear()
-            self._spots[key] = self._find_spots(pose)
-        return self._spots[key]
+        key, joined = self._graph.key(pose), self._joined
+        return (joined.entries.get(key) or joined.add(key, (self._find_spots(pose), {})))[0]
 
     def links(self, pose: Pose2D, is_start: bool) -> list[Link]:
         """The links from a start to places, or from places to a goal."""
@@ -139,14 +134,16 @@ class Access:
         place = self._graph.place_at.get(key)
         if place is not None:
             return [Link(place, 0.0)]
-        if (key, is_start) not in self._links:
+        joined = self._joined
+        _, links = joined.entries.get(key) or joined.add(key, (self._find_spots(pose), {}))
+        if is_start not in links:
             best: dict[int, Link] = {}
             found = self._find_links(pose, is_start)
             for link in self._within_rules(found, pose, is_start) if self.obeyed else found:
                 if link.place not in best or link.cost < best[link.place].cost:
                     best[link.place] = link
-            self._links[key, is_start] = list(best.values())
-        return self._links[key, is_start]
+            links[is_start] = list(best.values())
+        return links[is_start]
 
     def direct(self, start: Pose2D, goal: Pose2D) -> tuple[float, tuple[Pose2D, ...]]:
         """The cost and the intermediate poses of a path between two poses that passes no place;
