@@ -25,14 +25,14 @@ class PoseCache(Generic[Value]):
     def __init__(self) -> None:
         self.entries: dict[Hashable, Value] = {}
         self._queue: dict[Hashable, None] = {}
-        self._left: set[int] = set()
-        """The hashes of the keys that have left the queue."""
+        self._left: set[Hashable] = set()
+        """The keys that have left the queue."""
 
     def add(self, key: Hashable, value: Value) -> Value:
         """Store and return the value of a key that is not in `entries`."""
         if len(self.entries) >= QUEUED + KEPT:
             self.entries = {one: self.entries[one] for one in self._queue}
-        if hash(key) not in self._left:
+        if key not in self._left:
             self._queue[key] = None
         self.entries[key] = value
         if len(self._queue) > QUEUED:
@@ -40,5 +40,5 @@ class PoseCache(Generic[Value]):
             del self._queue[oldest], self.entries[oldest]
             if len(self._left) >= KEPT:
                 self._left.clear()
-            self._left.add(hash(oldest))
+            self._left.add(oldest)
         return value
