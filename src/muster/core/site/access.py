@@ -52,6 +52,14 @@ class Link(NamedTuple):
     """The cost is that of a straight line, which skips `foot`."""
 
 
+class _Joining(NamedTuple):
+    """What has been computed for one pose."""
+
+    spots: list[Projection]
+    links: dict[bool, list[Link]]
+    """By whether the pose is the start."""
+
+
 class Access:
     """Links under one set of conditions.
 
@@ -101,8 +109,7 @@ class Access:
             if ends in graph.segment_of:
                 (spot,) = graph.project(at, np.array([graph.segment_of[ends]]))
                 self._tolls.setdefault(spot.segment, []).append((spot, metres))
-        self._joined: PoseCache[tuple[list[Projection], dict[bool, list[Link]]]] = PoseCache()
-        """The spots of a pose, and its links as a start and as a goal."""
+        self._cache: PoseCache[_Joining] = PoseCache()
 
     def extra_costs(self) -> dict[int, float]:
         """[m] by segment for walking all of it; inf where it is closed."""
@@ -125,8 +132,7 @@ class Access:
 
     def spots(self, pose: Pose2D) -> list[Projection]:
         """Where a pose joins, nearest first; none for a pose that is off the roadmap."""
-        key, joined = self._graph.key(pose), self._joined
-        return (joined.entries.get(key) or joined.add(key, (self._find_spots(pose), {})))[0]
+        return self._joining(pose, self._graph.key(pose)).spots
 
     def links(self, pose: Pose2D, is_start: bool) -> list[Link]:
         """The links from a start to places, or from places to a goal."""
@@ -134,8 +140,7 @@ class Access:
         place = self._graph.place_at.get(key)
         if place is not None:
             return [Link(place, 0.0)]
-        joined = self._joined
-        _, links = joined.entries.get(key) or joined.add(key, (self._find_spots(pose), {}))
+        links = self._joining(pose, key).links
         if is_start not in links:
             best: dict[int, Link] = {}
             found = self._find_links(pose, is_start)
@@ -178,6 +183,10 @@ class Access:
                 option = (cost + a.offset + walked * factor + b.offset, (a.foot, b.foot))
             best = option if option[0] < best[0] else best
         return best
+
+    def _joining(self, pose: Pose2D, key: tuple[float, float, str]) -> _Joining:
+        cache = self._cache
+        return cache.entries.get(key) or cache.add(key, _Joining(self._find_spots(pose), {}))
 
     def _is_restricted(self, spot: Projection) -> bool:
         segment = spot.segment

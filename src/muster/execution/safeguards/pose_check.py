@@ -177,11 +177,14 @@ class PoseCheck:
         return pose if self._undo is None else self._undo.apply(pose)
 
     def _moves_for(self, ordered_s: float, speed: float) -> float:
-        """[s] from a reading until a body stands, whose last command came so long [s] after it."""
+        """Return [s] until the body stands, if its last command comes after `ordered_s`."""
         return max(ordered_s + self._body.reaction_s + speed / self._body.deceleration, 0.0)
 
     def _ordered_m(self, since: float, measured: float) -> float:
-        """The most [m] that the commands have let a body walk since a reading with some speed."""
+        """Return how far [m] the commands can have moved the body since a reading.
+
+        `since` is the time of that reading, and `measured` its speed [m/s].
+        """
         longest_s, fastest = 0.0, measured
         for at, speed in self._orders:
             seconds = self._moves_for(at - since, max(speed, measured))
