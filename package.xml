@@ -2,7 +2,7 @@
 <?xml-model href="http://download.ros.org/schema/package_format3.xsd" schematypens="http://www.w3.org/2001/XMLSchema"?>
 <package format="3">
   <name>muster</name>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <description>Coordination for teams of humanoid robots: auctions, a replicated task ledger and graceful degradation, with no server.</description>
   <maintainer email="maintainers@muster-robotics.org">The muster maintainers</maintainer>
   <license>Apache-2.0</license>

@@ -57,7 +57,7 @@ def page() -> list[str]:
 
 setup(
     name='muster-ros' if IS_PIP else PACKAGE,
-    version='0.7.0',
+    version='0.8.0',
     description='Coordination for teams of humanoid robots, with no server',
     license='Apache-2.0',
     package_dir={'': 'src', **({'muster_sim': 'sim/muster_sim'} if HAS_SIM else {})},

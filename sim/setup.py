@@ -7,7 +7,7 @@ PACKAGE = 'muster_sim'
 
 setup(
     name=PACKAGE,
-    version='0.7.0',
+    version='0.8.0',
     description='Simulated humanoids for muster, in PyBullet',
     license='Apache-2.0',
     packages=find_packages(include=[PACKAGE, f'{PACKAGE}.*']),

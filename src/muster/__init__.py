@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from muster.client import AsyncClient as AsyncClient
     from muster.client import Client as Client
 
-__version__ = '0.7.0'
+__version__ = '0.8.0'
 
 _moved.install()
 

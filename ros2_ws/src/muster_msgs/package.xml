@@ -2,7 +2,7 @@
 <?xml-model href="http://download.ros.org/schema/package_format3.xsd" schematypens="http://www.w3.org/2001/XMLSchema"?>
 <package format="3">
   <name>muster_msgs</name>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <description>Messages, services and actions of the muster robot team coordinator.</description>
   <maintainer email="maintainers@muster-robotics.org">The muster maintainers</maintainer>
   <license>Apache-2.0</license>
