@@ -9,6 +9,7 @@ is played up to that moment once, and the process forks for each interruption.
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import os
 import pickle
@@ -142,8 +143,8 @@ def moments_of(plant: Plant, activity: Activity, wanted: set[str]) -> Iterator[s
 
     def duration_s() -> float:
         since = plant.now
-        plant.simulation.checks.is_strict = False
-        plant.wait(lambda: not activity.is_on(plant), 30.0, LOOK_S)
+        with contextlib.suppress(InvariantViolationError):  # The run itself will report it.
+            plant.wait(lambda: not activity.is_on(plant), 30.0, LOOK_S)
         return plant.now - since
 
     plant.run(2.0)

@@ -111,7 +111,7 @@ class Setup:
 
 
 class Plant(VirtualTeam):
-    """A strict team with its operator."""
+    """A team with its operator."""
 
     def __init__(self, setup: Setup, squads: int, seed: int) -> None:
         self.setup = setup
@@ -142,7 +142,6 @@ class Plant(VirtualTeam):
                 start=1.8e9,
                 skills={'work': Work, 'action': self._action, 'tricky': self._tricky},
                 loads=setup.loads,
-                strict=True,
             )
         self.robot: Any = self.simulation.robots[ROBOT]
         self.body = self.robot.body

@@ -151,8 +151,6 @@ def play(seed: int, traces: bool = False) -> Run:
     except Exception as error:  # A crash breaks I7.
         run.note(f'{type(error).__name__}: {error}')
         shop.simulation.note(traceback.format_exc())
-    for warning in shop.simulation.checks.warnings:
-        run.note(warning)
     for text in shop.overfilled[:1]:
         run.failures['overfilled'] = text
     run.ends = [one.state.name for one in shop.simulation.ledger.tasks.values()]

@@ -76,7 +76,6 @@ class Shop(VirtualTeam, Judge):
                 seed=seed,
                 start=1.8e9,
                 loads=case.loads,
-                strict=False,
                 slow_heartbeats=True,
             )
         self.crew, self.agenda = Crew(self._rehearsal, self._stage), self.simulation.agenda

@@ -57,7 +57,6 @@ def pytest_addoption(parser):
 
 
 def pytest_configure(config):
-    os.environ['MUSTER_STRICT'] = '1'
     settings.load_profile('soak' if config.getoption('soak') else 'seeded')
     # A script's background jobs ignore SIGINT; processes that tests interrupt would inherit that.
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:

@@ -22,4 +22,3 @@ requests:
   - {at: 91, operation: report_station, arguments: {name: conveyor, state: ready, loads: [tote_3]}}
 faults:
   - {at: 50, target: leader, failure: process_kill, restart_after_s: 8}
-strict: true

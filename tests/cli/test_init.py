@@ -76,7 +76,7 @@ def test_colcon_installs_the_launch_file_beside_the_team(tmp_path):
 
 
 def test_the_robots_of_a_new_project_charge_by_themselves(project):
-    with VirtualTeam(project / 'team.yaml', strict=True, slow_heartbeats=True) as team:
+    with VirtualTeam(project / 'team.yaml', slow_heartbeats=True) as team:
         team.swap_battery('robot_3', 0.15)
         team.run_until(lambda: team.battery('robot_3') > 0.16, timeout=150)
 

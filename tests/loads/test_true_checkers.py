@@ -13,15 +13,15 @@ from muster.core.stations import Station
 from muster.runtime.files.robots.handling import Handling
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.referee import InvariantViolationError
-from muster.testing import InvariantWarning, VirtualTeam
+from muster.testing import VirtualTeam
 
 CYCLE = {'kind': 'command', 'station': 'press', 'command': 'cycle'}
 
 
-def shop(folder, loads, stations, strict=True, starts=('s0',), **handling):
+def shop(folder, loads, stations, starts=('s0',), **handling):
     file = write_team(folder, starts=starts)
     file.write_text(json.dumps(json.loads(file.read_text()) | {'stations': stations}))
-    return VirtualTeam(file, loads=loads, handling=handling, strict=strict, slow_heartbeats=True)
+    return VirtualTeam(file, loads=loads, handling=handling, slow_heartbeats=True)
 
 
 def breaks(invariant, words):
@@ -85,9 +85,9 @@ def test_a_command_that_finds_empty_hands_has_delivered_nothing(tmp_path):
         done(team, task)
 
 
-def test_a_count_that_misses_a_drop_only_warns_in_a_lenient_test(tmp_path, monkeypatch):
-    team = shop(tmp_path, {'a': 'conveyor'}, {'press': {}}, strict=False)
-    with pytest.warns(InvariantWarning, match=r'^I24 .*press has the count 0'), team:
+def test_a_count_that_misses_a_drop_is_noticed(tmp_path, monkeypatch):
+    team = shop(tmp_path, {'a': 'conveyor'}, {'press': {}})
+    with breaks('I24', 'press has the count 0'), team:
         task = move(team, 'conveyor', 'press')
         team.run_until(lambda: team.locate_load('a').carrier)
         monkeypatch.setattr(Station, 'with_stock', lambda self, *_: self)

@@ -110,7 +110,7 @@ def test_cleared_floor_stays_held_while_its_robot_may_retreat(tmp_path):
 
 
 def test_the_checker_knows_where_a_robot_fell_silent_that_was_carried_off_at_once(tmp_path):
-    with Site(tmp_path, options={'strict': True}) as team:
+    with Site(tmp_path) as team:
         team.simulation.shared.network.out_of_reach.clear()  # It makes all robots count as absent.
         team.client.submit('go_to', ['east'], robot='r1')
         team.run_until(lambda: team.pose('r1').x > 7)

@@ -23,7 +23,7 @@ def dismiss(site, gap_s):
 
 @pytest.mark.parametrize(('squads', 'gap_s'), [('aaa', 0), ('aaa', 20), ('aaab', 20)])
 def test_a_robot_that_has_left_keeps_its_floor_until_it_is_cleared(tmp_path, squads, gap_s):
-    with Site(tmp_path, squads=squads, options={'strict': True}, leave_keeps_floor=True) as site:
+    with Site(tmp_path, squads=squads, leave_keeps_floor=True) as site:
         order = dismiss(site, gap_s)
         site.switch_off('r3')
         site.run(3.0)

@@ -56,7 +56,7 @@ class Workshop(Site):
                 return SkillStep(outcome=Outcome.SUCCEEDED if body.now_s > self.until else None)
 
         members = {'skills': SKILLS | KINDS, **dict(members)}
-        options = {'skills': {'work': Work}, 'strict': True, 'loads': loads or {}}
+        options = {'skills': {'work': Work}, 'loads': loads or {}}
         super().__init__(folder, *arguments, members=members, options=options, **more)
 
     def mission(self, *steps):

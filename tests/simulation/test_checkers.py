@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Each of the newer checkers finds a planted bug, and fails only a strict run."""
+"""Each of the newer checkers finds a planted bug, which fails the run."""
 
 import contextlib
 import json
@@ -17,7 +17,7 @@ from muster.core.stations import StationCommand
 from muster.core.stops.keeper import StopKeeper
 from muster.execution.safeguards.return_walk import ReturnWalk
 from muster.simulation.referees.referee import InvariantViolationError
-from muster.testing import InvariantWarning, VirtualTeam
+from muster.testing import VirtualTeam
 
 COLD = {'kind': 'no_radio', 'polygon': [[2, -3], [6, -3], [6, 1.5], [2, 1.5]]}
 CYCLE = step('command', station='conveyor', command='cycle')
@@ -55,25 +55,25 @@ def test_a_step_at_the_wrong_place_breaks_i20(never_walks_back):
         team.client.submit_mission([step('go_to', 's1'), step('work')]).wait(60)
 
 
-def test_a_drop_at_the_wrong_place_only_warns_by_default(never_walks_back, monkeypatch):
-    monkeypatch.delenv('MUSTER_STRICT')
-    team = VirtualTeam(never_walks_back, loads={'tote': 'conveyor'})
-    with pytest.warns(InvariantWarning) as warned, team:
-        assert team.client.submit_mission(DELIVERY).wait(90).state.name == 'DONE'
-    assert {str(one.message).split()[0] for one in warned} == {'I17', 'I20'}
+@pytest.mark.parametrize('options', [{}, {'strict': False}])
+def test_a_drop_at_the_wrong_place_is_raised(never_walks_back, options):
+    with (
+        breaks('I20'),
+        VirtualTeam(never_walks_back, loads={'tote': 'conveyor'}, **options) as team,
+    ):
+        team.client.submit_mission(DELIVERY).wait(90)
 
 
-@pytest.mark.parametrize('strict', [False, True])
-def test_only_a_strict_rehearsal_fails(never_walks_back, monkeypatch, strict):
-    monkeypatch.delenv('MUSTER_STRICT')
+@pytest.mark.parametrize('keys', [{}, {'strict': False}])
+def test_a_broken_invariant_fails_a_rehearsal(never_walks_back, keys):
     task = {'name': 'job', 'at': 1, 'kind': 'mission', 'steps': DELIVERY}
     scenario = {'title': 'cold', 'team': './team.yaml', 'time_limit_s': 90, 'tasks': [task]}
     file = never_walks_back.with_name('scenario.yaml')
-    file.write_text(json.dumps(scenario | {'strict': strict}))
+    file.write_text(json.dumps(scenario | keys))
     result = CliRunner().invoke(rehearse, [str(file), '--seeds', '1', '--json'])
     told = json.loads(result.stdout)
-    assert bool(result.exit_code) is strict
-    assert 'I20' in str(told['failure']['violation'] if strict else told['warnings'])
+    assert result.exit_code == 1
+    assert 'I20' in told['failure']['violation']
     unchecked = {one.split()[0] for one in told['unchecked']}
     assert 'I13' in unchecked and not {'I15', 'I16'} & unchecked
 
@@ -90,11 +90,9 @@ def test_work_in_a_running_machine_breaks_i21_whatever_the_ledger_says(tmp_path,
 
 def test_a_task_that_a_free_robot_never_begins_breaks_i15(tmp_path, monkeypatch):
     monkeypatch.setattr('muster.core.coordinator.execution.activities.next_work', lambda *_: None)
-    monkeypatch.delenv('MUSTER_STRICT')
-    with pytest.warns(InvariantWarning) as warned, Plant(tmp_path) as plant:
+    with breaks('I1[56]'), Plant(tmp_path) as plant:
         plant.client.submit('go_to', ['slot_1'])
         plant.run(100)
-    assert {str(one.message).split()[0] for one in warned} == {'I15', 'I16'}
 
 
 def test_a_robot_that_is_down_without_an_alert_breaks_i16(tmp_path, monkeypatch, caplog):

@@ -273,11 +273,11 @@ def test_a_mission_keeps_its_parcel_while_it_waits(squads, action):
 
 
 def driven_away(last, edition):
-    """Return a strict team whose robot has asked at p15 with a box, and was driven 2 m away."""
+    """Return a team whose robot has asked at p15 with a box, and was driven 2 m away."""
     world = World.model_validate(dict(hall()) | {'parcels': [{'name': 'box', 'place': 'p5'}]})
     spec = mission(('pick', 'p5'), ('go_to', 'p15'), ('try',), last)
     team = asking(Script(BLOCKED), 1, spec, world=world, edition=edition, when=['stuck'])
-    team.run.checks.is_strict, robot = True, team.inbox[0].robot
+    robot = team.inbox[0].robot
     team.answer('ann', 'take')
     team.drive(robot, Twist2D(0.4), 6.0)
     assert separation(team.pose(robot), Pose2D(15.0, 0.0)) > 1.5

@@ -60,7 +60,7 @@ class FallbackWarning(UserWarning):
 
 
 class InvariantWarning(UserWarning):
-    """An invariant was broken whose checker fails only a strict test."""
+    """Never issued: a broken invariant is raised. Tests may still name it in a filter."""
 
 
 @dataclass(frozen=True)
@@ -94,8 +94,7 @@ class VirtualTeam:
         to 10 s.
     handling : limits of sight and grasps, with the fields of a scenario's `handling`.
     loads : where loads lie at the start, by name, as for `add_load`.
-    strict : raise every broken invariant, also those that otherwise give an `InvariantWarning`.
-        By default, the scenario's `strict` or `MUSTER_STRICT=1` asks for that.
+    strict : has no effect: every broken invariant is raised.
     slow_heartbeats : run faster, with fewer heartbeats and longer steps. Any fault, such as
         `inject`, `off` or `move`, then raises `ConfigurationError`.
     """
@@ -142,8 +141,6 @@ class VirtualTeam:
         self._stack.callback(self._link.close)
         self.simulation = self._rehearsal.team_run
         """The simulation's internals, which may change in any release."""
-        if strict is not None:
-            self.simulation.checks.is_strict = strict
         self.start = self._rehearsal.start_s
         """[s] since 1970 at which team time began. The run depends on it, as on its seed."""
         self.trace = self.simulation.trace
@@ -173,8 +170,6 @@ class VirtualTeam:
             else:
                 self.run(0.0)
                 self.simulation.check_ledger()
-                for text in self.simulation.checks.warnings:
-                    warnings.warn(text, InvariantWarning, stacklevel=2)
                 for fallback in self._rehearsal.fallbacks[self._fallbacks_read :]:
                     if fallback.is_defect:
                         warnings.warn(str(fallback), FallbackWarning, stacklevel=2)

@@ -104,8 +104,6 @@ def rehearse(
     missed: Counter[str] = Counter()
     requests: Counter[str] = Counter()
     fallbacks: Counter[str] = Counter()
-    warned: dict[int, tuple[str, ...]] = {}
-
     idle: Counter[str] = Counter()
     replaced: set[str] = set()
 
@@ -115,8 +113,6 @@ def rehearse(
         requests.update(list(dict.fromkeys(map(str, run.requests))))
         fallbacks.update(one.cause for one in run.fallbacks)
         replaced.update(one.name for one in run.fallbacks if one.kind == STAND_IN)
-        if run.warnings:
-            warned[run.seed] = run.warnings
         return run
 
     result = sum_up(map(note, results_of(play, played, processes, scheduler)), shown.after)
@@ -129,10 +125,10 @@ def rehearse(
 
         told = {'ok': failure is None, 'scenario': scenario, 'took_s': round(took_s, 2)}
         told |= {'sensed': sensed, 'requests': requests, 'missed_deadlines': missed}
-        told |= {'fallbacks': fallbacks, 'warnings': warned, 'idle_schedules': idle}
+        told |= {'fallbacks': fallbacks, 'idle_schedules': idle}
         echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
     else:
-        held = 'but see the WARNINGS' if warned else 'all checked invariants held'
+        held = 'all checked invariants held'
         done = 'a schedule made NO task, every other task done' if idle else 'every task done'
         if skills := ', '.join(sorted(replaced & stage.team.skills.keys())):
             held += f'; NOT tried: the code of {skills}'
@@ -148,10 +144,6 @@ def rehearse(
             echo(f'  The schedule {name} was never due, so it was not tried ({count} of {runs})')
         for cause, count in fallbacks.items():
             echo(f'  Fallback in {count} of {runs}: {cause}')
-        for seed, texts in warned.items():
-            echo(f'  WARNING, seed {seed}: {"; ".join(texts)}')
-        if warned:
-            echo('  With `strict: true` in the scenario, such a run fails.')
         if failure is not None:
             repeat = (
                 f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed}{flag} --trace'

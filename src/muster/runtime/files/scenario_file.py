@@ -426,8 +426,7 @@ class Scenario(Strict):
     """Rehearsals only: when the robots are started, such as `2027-03-01T06:00+01:00`; by default,
     now."""
     strict: bool = False
-    """Rehearsals only: a run fails for the [invariants](docs/reference/testing.md#invariants)
-    about which it would otherwise warn."""
+    """Has no effect: every broken invariant fails a run."""
     shift: dict[str, Any] = Field(default_factory=dict)
     """The events, backlog and operator of a seed, as `muster simulate --scenario` writes them.
     Only `muster rehearse` plays them."""

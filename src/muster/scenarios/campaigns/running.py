@@ -65,8 +65,6 @@ class Outcome:
     details: Details | None = None
     fallbacks: tuple[Fallback, ...] = ()
     unchecked: tuple[str, ...] = ()
-    warning: str = ''
-    """The first violation that would have failed a strict run."""
 
 
 def run_job(job: Job) -> Outcome:
@@ -140,8 +138,7 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     end = run.agenda.now, spent_j, result.violation
     outcome = _measured(job, stage, times, *end, whole if is_hopeless else warm, is_hopeless)
     fallbacks = (*rehearsal.fallbacks, *unused_models(stage.team))
-    outcome, warning = _with_fallbacks(outcome, fallbacks), ''.join(run.checks.warnings[:1])
-    return replace(outcome, unchecked=result.unchecked, warning=warning), result.trace
+    return replace(_with_fallbacks(outcome, fallbacks), unchecked=result.unchecked), result.trace
 
 
 def _with_fallbacks(outcome: Outcome, fallbacks: tuple[Fallback, ...]) -> Outcome:

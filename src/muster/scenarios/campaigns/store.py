@@ -100,7 +100,7 @@ class Store:
             'runs': (*run, *texts, *map(outcome.metrics.get, FIRST_METRICS)),
             'details': (*run, *map(outcome.metrics.get, LATER_METRICS), details),
             'order_times': (*run, outcome.metrics.get(ORDER_TIME)),
-            'checks': (*run, '\n'.join(outcome.unchecked), outcome.warning),
+            'checks': (*run, '\n'.join(outcome.unchecked), ''),
         }
         with self._database:
             for table, row in rows.items():
@@ -140,7 +140,7 @@ class Store:
         return self._database.execute(query, self._seeds).fetchall()
 
     def check_notes(self) -> Iterator[str]:
-        """Say what the runs did not check, and how many had a warning."""
+        """Say what the runs did not check, and how many of an earlier release had a warning."""
         ours = 'checks JOIN runs USING (key, seed) WHERE key IN wanted AND seed < :seeds'
         found = self._database.execute(f'SELECT DISTINCT unchecked FROM {ours}', self._seeds)
         if parts := dict.fromkeys(part for (text,) in found for part in text.splitlines()):

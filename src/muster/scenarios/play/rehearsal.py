@@ -64,8 +64,6 @@ class RehearsalResult(RunResult, frozen=True, kw_only=True):
     missed_deadlines: tuple[str, ...]
     """The tasks that were not done by their hard deadline, by their names."""
     fallbacks: tuple[Fallback, ...] = ()
-    warnings: tuple[str, ...] = ()
-    """The violations that would have failed a strict run."""
     idle_schedules: tuple[str, ...] = ()
     """The schedules and standing orders that have made no task."""
 
@@ -153,7 +151,6 @@ class Rehearsal:
         self.team_run = self._run = GivenTeamRun(team, seed, scenario.time_limit_s, faults)
         """The simulated team, to look at."""
         self._run.is_over = self._is_over
-        self._run.checks.is_strict |= scenario.strict
         if scenario.loads:
             self._run.terrain.parcels.end_supply()
         self._fallbacks = watch_fallbacks(self._run, stage.team, team.skills)
@@ -255,7 +252,6 @@ class Rehearsal:
             requests=tuple(self.requests),
             missed_deadlines=tuple(missed.values()),
             fallbacks=self.fallbacks,
-            warnings=run.checks.warnings,
             idle_schedules=tuple(k for k, x in run.ledger.schedules.items() if not x.tasks_made),
         )
 

@@ -67,7 +67,6 @@ class ShiftRun(Rehearsal):
         assert self.link is not None
         link = self._link = self.link
         self.team = self.team_run
-        self.team.checks.is_strict = True
         self.team.limit_waits(not shift.operator_s)
         self.team.draw_computers()
         self.crew = Crew(self, stage)

@@ -1,15 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Builds the judges of one run from the table of invariants, and passes the facts to them.
-
-Some judges are newer than users' tests and scenarios. What they find through `report` therefore
-ends only a strict run. Any other run goes on, and keeps it as a warning.
-"""
+"""Builds the judges of one run from the table of invariants, and passes the facts to them."""
 
 from __future__ import annotations
 
-import os
 from collections.abc import Sequence
 from functools import partial
 from typing import TypeVar
@@ -31,9 +26,6 @@ from muster.simulation.referees.rules import RuleChecker
 from muster.simulation.referees.stock import StockChecker
 from muster.simulation.referees.table import FURTHER_RULES, INVARIANTS, Build, Invariant
 
-STRICT_VARIABLE = 'MUSTER_STRICT'
-"""With the value 1, this environment variable makes runs strict."""
-
 Kind = TypeVar('Kind', bound=Judge)
 
 
@@ -41,13 +33,11 @@ class Checks:
     """Passes the facts of one run to its judges, and collects what they find."""
 
     def __init__(self, run: Run) -> None:
-        self.is_strict = os.environ.get(STRICT_VARIABLE) == '1'
         self.unchecked = {
             row.name: part for row in INVARIANTS if (part := _left_out(row, run)) is not None
         }
         """By invariant, the part that is not checked; empty for all of it."""
         self._run = run
-        self._found: dict[tuple[str, str], str] = {}
         self._judges: list[Judge] = []
         self._step_judges: list[Judge] = []
         """The few judges that need every step of a skill, which is the most frequent fact."""
@@ -66,10 +56,6 @@ class Checks:
         for body in bodies_of(run).values():
             body.watch.on_step = partial(self._skill_stepped, body)
             body.watch.on_end = partial(self._work_ended, body)
-        if run.has_clients:  # A client's order may be the cause, so a stall only warns.
-            run.referee.on_stall = partial(self.report, 'I4', '')
-            if run.traffic.crowd is not None:
-                run.traffic.crowd.on_stall = partial(self.report, 'I10', '')
 
     def judge(self, kind: type[Kind]) -> Kind:
         """Return the run's judge of a class."""
@@ -96,11 +82,6 @@ class Checks:
         return self.judge(PeopleChecker)
 
     @property
-    def warnings(self) -> tuple[str, ...]:
-        """The violations so far: the first of each invariant for each subject."""
-        return tuple(self._found.values())
-
-    @property
     def omissions(self) -> tuple[str, ...]:
         """What this run does not check, in words. Invariants with the same gap share an entry."""
         names: dict[str, list[str]] = {}
@@ -119,13 +100,8 @@ class Checks:
             del self.unchecked[name]
 
     def report(self, invariant: str, subject: str, text: str) -> None:
-        """Raise a violation if the run is strict, or else keep it."""
-        error = InvariantViolationError(invariant, self._run.agenda.now, text)
-        if self.is_strict:
-            raise error
-        if (invariant, subject) not in self._found:
-            self._found[invariant, subject] = str(error)
-            self._run.shared.note(f'warning: {error}')
+        """Raise a violation, which ends the run."""
+        raise InvariantViolationError(invariant, self._run.agenda.now, text)
 
     def review(self, is_final: bool) -> None:
         """Judge the newest ledger. Unless the run has come to its end, tasks may be open."""

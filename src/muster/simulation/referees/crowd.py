@@ -83,7 +83,6 @@ class Crowd:
         self.is_behind_person: Callable[[Sequence[Pose2D]], bool] = lambda route: False
         self.exemptions: Counter[Exemption] = Counter()
         self.longest_standstill_s = 0.0
-        self.on_stall: Callable[[str], None] = lambda text: self._found('I10', text)
         self.contacts = 0
         self.least_gap_m = math.inf
         """Between the centres of two bodies, once one of them has walked."""
@@ -185,7 +184,7 @@ class Crowd:
         self.longest_standstill_s = max(self.longest_standstill_s, stood_s)
         if stood_s > STANDSTILL_S:
             where = f'({at.x:.1f}, {at.y:.1f})'
-            self.on_stall(f'{robot} has stood or paced at {where} for {stood_s:.0f} s')
+            self._found('I10', f'{robot} has stood or paced at {where} for {stood_s:.0f} s')
 
     def _is_behind_work(self, at: Pose2D, path: Sequence[Pose2D]) -> bool:
         workers = (self._poses[robot] for robot in self._working)

@@ -69,7 +69,7 @@ class ProgressReferee:
     def check(self) -> None:
         """Look once, and again a period later."""
         for text in self._stalls():
-            self._shared.referee.on_stall(text)
+            self._shared.referee.fail('I4', text)
         self._shared.agenda.after(self._period_s, self.check)
 
     def _stalls(self) -> Iterator[str]:

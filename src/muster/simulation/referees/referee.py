@@ -83,7 +83,6 @@ class Referee(Judge):
         self.on_committed: Callable[[GroupId, Command | None, Ledger], None] = lambda *_: None
         """Called with everything that a group agrees on, and its ledger with it."""
         self.on_began: Callable[[RobotId, StartTask], None] = lambda *_: None
-        self.on_stall: Callable[[str], None] = partial(self.fail, 'I4')
         self.reused: set[RequestId] = set()
         """Ids that were sent with other work too, which is to be refused."""
         self._sent: defaultdict[RobotId, deque[float]] = defaultdict(deque)
