@@ -138,7 +138,7 @@ def test_a_campaign_has_no_figures_under_the_name_of_a_cost_that_failed(tmp_path
     [
         ('go_to', {'costs': ['invalid']}, 'plugin_failed', 'east is nan'),
         ('flaky', {}, 'plugin_failed', 'ValueError: only once'),
-        ('wave', {}, 'ok', 'it is not installed'),
+        ('wave', {}, 'plugin_failed', 'it is not installed'),
         ('light', {}, 'ok', 'no ROS server runs'),
         ('go_to', {'ladders': ['head_camera']}, 'ok', "'head_camera' had no effect"),
     ],
@@ -160,6 +160,61 @@ def test_a_rehearsal_fails_with_its_cost_although_all_tasks_are_done(tmp_path):
     assert result.exit_code == 1
     assert TYPO in result.stdout
     assert 'a plug-in failed' in result.stderr
+
+
+def rehearse_one(folder, kind, **keys):
+    write_team(folder)
+    tasks = [{'name': 'job', 'at': 0, 'kind': kind, 'stops': [PLACE]}]
+    write(
+        folder / 'play.yaml', title='t', team='./team.yaml', time_limit_s=60, tasks=tasks, **keys
+    )
+    return muster('rehearse play.yaml --seeds 0')
+
+
+@pytest.mark.parametrize(
+    ('kind', 'keys', 'status'),
+    [
+        ('wave', {}, 1),
+        ('wave', {'stand_ins': ['flaky']}, 1),
+        ('wave', {'stand_ins': ['wave']}, 0),
+        ('light', {}, 0),
+    ],
+)
+def test_a_rehearsal_fails_without_its_skill_unless_it_asks_for_a_stand_in(
+    tmp_path, kind, keys, status
+):
+    result = rehearse_one(tmp_path, kind, **keys)
+    assert result.exit_code == status
+    assert f'NOT tried: the code of {kind}' in result.stdout or status
+
+
+def test_a_campaign_can_ask_for_a_stand_in(tmp_path):
+    write_team(tmp_path)
+    write_study(tmp_path, 'wave')
+    study = tmp_path / 'study.yaml'
+    write(study, **json.loads(study.read_text()), stand_ins=['wave'])
+    told = json.loads(muster('campaign study.yaml --seed 0 --json').stdout)
+    assert told['status'] == 'ok' and told['metrics'] and told['fallbacks']
+
+
+def test_a_rehearsal_runs_the_code_that_its_scenario_names(tmp_path):
+    result = rehearse_one(tmp_path, 'wave', skills={'wave': 'own_plug_ins:Flaky'})
+    assert result.exit_code == 1 and 'only once' in result.stderr
+
+
+@pytest.mark.parametrize(
+    'keys',
+    [
+        {'stand_ins': ['wav']},
+        {'skills': {'wav': 'own_plug_ins:Flaky'}},
+        {'skills': {'wave': 'own_plug_ins:Absent'}},
+        {'skills': {'wave': 'own_plug_ins'}},
+        {'skills': {'wave': ''}},
+    ],
+)
+def test_a_scenario_is_refused_if_it_names_an_unknown_skill(tmp_path, keys):
+    result = rehearse_one(tmp_path, 'wave', **keys)
+    assert result.exit_code == 2 and next(iter(keys)) in result.stderr
 
 
 def test_a_virtual_team_warns_of_the_fallbacks_that_its_test_has_not_read(tmp_path, caplog):

@@ -24,7 +24,7 @@ from muster.simulation.run import RunResult
 
 HONOURED = {
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '
-    'sensors switched_off date handling loads machines strict shift',
+    'sensors switched_off date handling loads machines skills stand_ins strict shift',
     'Handling': 'containers sight_m recognises_loads grasp_s release_s failed_grasps wrong_grasps '
     'slips_per_m holds_on',
     'MachineEntry': 'cycle_s values',

@@ -112,7 +112,7 @@ def test_a_users_skill_is_held_to_a_speed_limit_and_stopped_by_a_wall(tmp_path, 
 
 
 def test_a_kind_that_is_not_installed_is_named_and_takes_its_stated_time(tmp_path):
-    stage = stage_in(tmp_path, tasks=[POLISH])
+    stage = stage_in(tmp_path, tasks=[POLISH], stand_ins=['polish'])
     assert [line.split(' (')[0] for line in ignored_in(stage)] == ['team: skills.polish']
     assert took_s(stage) == pytest.approx(5 + 7, abs=0.6)
 

@@ -9,6 +9,7 @@ the replacement, so every summary lists what `FallbackLog` has found in the run'
 A failing cost, skill or allocator is a defect, and so is a rung that does not load. These are not:
 a rung or a policy server that is late, dies or gives invalid output; a missing execution provider;
 a silent ladder; a rollback or a failed training; and whatever a simulation replaces by design.
+A rehearsal or campaign also counts a skill that is not installed, unless it allows a stand-in.
 """
 
 from __future__ import annotations

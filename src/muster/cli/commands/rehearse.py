@@ -59,8 +59,9 @@ def rehearse(
     without physics. Fields of the files that have no effect here are listed before the run.
     A minute of the team's time takes a second or two.
 
-    A run fails if an invariant is broken, a task is not done within the scenario's time limit, or
-    a skill or a custom cost raises an exception or returns an invalid value.
+    A run fails if an invariant is broken, a task is not done within the scenario's time limit, a
+    skill is missing and not among the scenario's `stand_ins`, or a skill or a custom cost raises
+    an exception or returns an invalid value.
 
     \b
     Examples:

@@ -425,6 +425,12 @@ class Scenario(Strict):
     date: str = ''
     """Rehearsals only: when the robots are started, such as `2027-03-01T06:00+01:00`; by default,
     now."""
+    skills: dict[str, str] = Field(default_factory=dict)
+    """Rehearsals only: by task kind, a `module:Class` in the scenario's folder. It runs without
+    being installed."""
+    stand_ins: tuple[str, ...] = ()
+    """Rehearsals only: task kinds for which a walk to the stops and a wait may replace a skill
+    that is not installed. Any other missing skill fails the run."""
     strict: bool = False
     """Has no effect: every broken invariant fails a run."""
     shift: dict[str, Any] = Field(default_factory=dict)
@@ -515,6 +521,12 @@ def read_scenario(path: Path) -> Stage:
     for index, move in enumerate(scenario.moves):
         found = move_offences(move.robot, move.to, team, world)
         offences += (f'moves[{index}].{field} {why}' for field, why in found)
+    offences += [
+        f'{field} names {kind!r}, but the skills of the team are {", ".join(team.skills)}'
+        for field in ('skills', 'stand_ins')
+        for kind in getattr(scenario, field)
+        if kind not in team.skills
+    ]
     offences += _load_offences(scenario, world)
     for name, machine in scenario.machines.items():
         if name not in team.stations:

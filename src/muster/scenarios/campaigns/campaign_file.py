@@ -174,6 +174,9 @@ class Campaign(Conditions):
     learned: str = ''
     """The output of `muster learning status --json`, relative to this file: [what a real team has
     learned](docs/reference/campaigns.md#with-learned-values)."""
+    stand_ins: tuple[str, ...] = ()
+    """Task kinds for which a walk to the stops and a wait may replace a skill that is not
+    installed. Any other missing skill fails the run."""
     workload: Workload
     duration_s: float = Field(default=600.0, gt=0)
     """[s] For which tasks arrive by rates, and failures occur."""
@@ -358,8 +361,7 @@ class Plan:
         unused |= {'search', 'max_seeds', 'heartbeats'}
         if self.campaign.warmup_s is None:
             unused.add('warmup_s')
-        if not self.campaign.pedestrians:
-            unused.add('pedestrians')
+        unused |= {one for one in ('pedestrians', 'stand_ins') if not getattr(self.campaign, one)}
         fields = self.campaign.model_dump(exclude=unused)
         del fields['workload']['orders'], fields['learned']
         fields |= {'learned': asdict(self.learned)} if self.learned else {}

@@ -137,7 +137,7 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     times = {request.removeprefix(f'{RUN}/'): one for request, one in seen.items()}
     end = run.agenda.now, spent_j, result.violation
     outcome = _measured(job, stage, times, *end, whole if is_hopeless else warm, is_hopeless)
-    fallbacks = (*rehearsal.fallbacks, *unused_models(stage.team))
+    fallbacks = (*rehearsal.judged_fallbacks, *unused_models(stage.team))
     return replace(_with_fallbacks(outcome, fallbacks), unchecked=result.unchecked), result.trace
 
 

@@ -94,6 +94,7 @@ def stage_run(plan: Plan, configuration: Configuration, seed: int, folder: Path)
             'team': './team.yaml',
             'time_limit_s': span_s + plan.campaign.drain_s,
             'tasks': tasks,
+            'stand_ins': plan.campaign.stand_ins,
             'faults': list(_faults(conditions, [one['name'] for one in robots], span_s, seed)),
         }
         _write(folder / 'team.yaml', with_learned(team, plan.learned))

@@ -34,12 +34,12 @@ from muster.scenarios.checks.orders import Orders
 from muster.scenarios.checks.referee import ProgressChecker
 from muster.scenarios.checks.truth import PERIOD_S, Truth
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
-from muster.scenarios.play.rehearsal_fields import runnable_skills, sensors_of
+from muster.scenarios.play.rehearsal_fields import runnable_skills, scenario_skills, sensors_of
 from muster.scenarios.play.requests import RequestLine, RequestPlayer, cancelled_by
 from muster.scenarios.play.slow_heartbeats import POLL_SCALE, with_slow_heartbeats
 from muster.scenarios.virtual.link import VirtualLink
 from muster.scenarios.virtual.observer import VirtualObserver
-from muster.scenarios.virtual.stand_ins import watch_fallbacks
+from muster.scenarios.virtual.stand_ins import watch_fallbacks, with_missing_skills_as_defects
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.clock import NODE_TIME_S
@@ -122,7 +122,7 @@ class Rehearsal:
             starts={name: stage.team.start_pose(name) for name in robots},
             batteries={entry.name: entry.battery for entry in stage.team.robots},
             world=world,
-            skills={**runnable_skills(stage.team), **(skills or {})},
+            skills={**runnable_skills(stage.team), **scenario_skills(stage), **(skills or {})},
             truths={
                 name: replace(
                     configs[name].own_motion,
@@ -201,6 +201,11 @@ class Rehearsal:
         """The plug-ins that have failed or were replaced so far."""
         return self._fallbacks.found
 
+    @property
+    def judged_fallbacks(self) -> tuple[Fallback, ...]:
+        """The same for a verdict, in which a stand-in that nobody asked for is a defect."""
+        return with_missing_skills_as_defects(self.fallbacks, self._stage)
+
     def begin(self) -> None:
         """Start the team and the scenario, for a caller that lets the time pass."""
         self._run.agenda.after(LOOK_S, self._direct)
@@ -251,7 +256,7 @@ class Rehearsal:
             **msgspec.structs.asdict(result),
             requests=tuple(self.requests),
             missed_deadlines=tuple(missed.values()),
-            fallbacks=self.fallbacks,
+            fallbacks=self.judged_fallbacks,
             idle_schedules=tuple(k for k, x in run.ledger.schedules.items() if not x.tasks_made),
         )
 
@@ -286,7 +291,7 @@ class Rehearsal:
         limit = f' at the time limit of {self._stage.scenario.time_limit_s:g} s'
         if undone := '; '.join(self._undone()):
             yield f'not done{"" if self._is_over() else limit}: {undone}'
-        if broken := '; '.join(defects(self.fallbacks)):
+        if broken := '; '.join(defects(self.judged_fallbacks)):
             yield f'a plug-in failed: {broken}'
 
     def _undone(self) -> Iterator[str]:

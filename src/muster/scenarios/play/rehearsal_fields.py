@@ -11,8 +11,8 @@ A rehearsal approximates the robots as follows.
   walls. Their top speed is 1.09 times `motion.speed`, because that value includes stops and turns.
 - Sensors: By default exact odometry, `neighbours` within 5 m, all parcels, shut doors and fallen
   robots, and a detector that never errs.
-- Skills that are ROS servers, or are not installed: The robot walks to each stop and works there
-  for the task's duration.
+- Skills that are ROS servers, or missing and among `stand_ins`: The robot walks to each stop and
+  works there for the task's duration.
 - Parcels: Are taken, carried and set down, within the limits that a scenario sets. In a world
   without parcels, and in campaigns, each delivery finds one at its first stop.
 - Failures of legs, power or control rate: The robot falls, whatever the severity, until the
@@ -23,6 +23,8 @@ A rehearsal approximates the robots as follows.
 from __future__ import annotations
 
 import math
+import pkgutil
+import sys
 from collections.abc import Iterator, Mapping
 
 from pydantic import BaseModel
@@ -30,6 +32,7 @@ from pydantic import BaseModel
 from muster.execution.skills import SkillFactory, installed_skills
 from muster.runtime.files.scenario_file import Sensors, SimulatedCamera, Stage
 from muster.runtime.files.team_file import Team
+from muster.runtime.files.yaml_file import file_error
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.injector import FALLS, STOPS
 
@@ -87,6 +90,24 @@ def runnable_skills(team: Team) -> dict[str, SkillFactory]:
     return {kind: skill for kind, skill in installed_skills().items() if kind not in remote}
 
 
+def scenario_skills(stage: Stage) -> dict[str, SkillFactory]:
+    """Import the skills that a scenario names; ConfigurationError if one cannot be loaded."""
+    skills, folder = {}, str(stage.scenario_file.resolve().parent)
+    for kind, name in stage.scenario.skills.items():
+        sys.path.insert(0, folder)
+        try:
+            skills[kind] = pkgutil.resolve_name(name)
+        except Exception as error:  # Importing runs the user's code.
+            mistake = f'skills.{kind}: {name} cannot be loaded ({error}); correct it'
+            raise file_error(stage.scenario_file, [mistake]) from error
+        finally:
+            sys.path.remove(folder)
+        if not callable(skills[kind]):
+            mistake = f'skills.{kind}: {name} is no class; write module:Class'
+            raise file_error(stage.scenario_file, [mistake])
+    return skills
+
+
 def sensors_of(stage: Stage) -> Sensors | None:
     """What all robots sense, if the files say so. A team whose robots all have a lidar keeps the
     senses that it has in PyBullet: that, and the camera by which its first robot sees people."""
@@ -117,7 +138,8 @@ def ignored_in(stage: Stage) -> list[str]:
     files = {'team': stage.team, 'world': stage.world, 'scenario': stage.scenario}
     lines = [line for name, model in files.items() for line in _ignored(model, f'{name}: ')]
     kinds = set(stage.scenario.kinds())
-    for kind in sorted(kinds & stage.team.skills.keys() - installed_skills().keys()):
+    runnable = {*installed_skills(), *scenario_skills(stage)}
+    for kind in sorted(kinds.intersection(stage.scenario.stand_ins) - runnable):
         if not stage.team.skills[kind].is_declared:
             lines.append(f'team: skills.{kind} (not installed: {_STOPS_ONLY})')
     if kinds.intersection(FETCHING) and not (stage.world.parcels or stage.scenario.loads):

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 from msgspec.structs import replace
 
@@ -13,6 +13,7 @@ from muster.core.coordinator.base.effects import Report, StartTask
 from muster.core.types import RobotId
 from muster.dashboard.fallbacks import STAND_IN, Fallback, FallbackLog, of_attempt
 from muster.execution.skills import SkillStep
+from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.team_file import SkillEntry, Team
 from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.referees.checker import bodies_of
@@ -39,6 +40,21 @@ def watch_fallbacks(run: GivenTeamRun, team: Team, runnable: Collection[str]) ->
 
     run.shared.on_report, run.on_ended = reported, ended
     return log
+
+
+def with_missing_skills_as_defects(
+    fallbacks: Iterable[Fallback], stage: Stage
+) -> tuple[Fallback, ...]:
+    """Mark the skills that were not installed, unless the scenario allows a stand-in for them."""
+    needed = {kind for kind, entry in stage.team.skills.items() if not entry.is_declared}
+    needed -= set(stage.scenario.stand_ins)
+    remedy = 'install its package, or list the kind under `stand_ins`'
+    return tuple(
+        replace(one, cause=f'{one.cause}; {remedy}', is_defect=True)
+        if one.kind == STAND_IN and one.name in needed
+        else one
+        for one in fallbacks
+    )
 
 
 def unused_models(team: Team) -> list[Fallback]:
