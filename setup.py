@@ -66,13 +66,11 @@ setup(
     package_data={
         'muster': [
             'py.typed',
-            '*/*.pyi',
-            '*/*/*.pyi',
             'dashboard/report/style.css',
             'scenarios/shifts/features.yaml',
             *page(),
         ],
-        'muster_sim': ['py.typed', 'skills/*.pyi', 'models/*.onnx', 'models/*.npz'],
+        'muster_sim': ['py.typed', 'models/*.onnx', 'models/*.npz'],
     },
     data_files=[
         ('share/ament_index/resource_index/packages', [f'resource/{PACKAGE}']),

@@ -125,8 +125,10 @@ def _stop() -> None:
 
 def _play(scenario: Path, seconds: float, warmup_s: float, is_slowed: float) -> None:
     """Once for each line of the input; prints the processor time."""
-    from muster.cli.play.rehearsal import Rehearsal  # the path that every release has
-
+    try:
+        from muster.scenarios.play.rehearsal import Rehearsal
+    except ImportError:  # The release that is compared has it elsewhere.
+        from muster.cli.play.rehearsal import Rehearsal
     try:
         from muster.runtime.files.scenario_file import read_scenario
     except ImportError:  # release 0.1.0

@@ -18,10 +18,13 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from muster.cli.play.rehearsal import Rehearsal  # the path that every release has
-
 from muster.core.hierarchy.host import Host
 from muster.runtime.files.scenario_file import read_scenario
+
+try:
+    from muster.scenarios.play.rehearsal import Rehearsal
+except ImportError:  # The release that is compared has it elsewhere.
+    from muster.cli.play.rehearsal import Rehearsal
 
 RESTART_S = 3.0
 

@@ -11,7 +11,7 @@ setup(
     description='Simulated humanoids for muster, in PyBullet',
     license='Apache-2.0',
     packages=find_packages(include=[PACKAGE, f'{PACKAGE}.*']),
-    package_data={PACKAGE: ['py.typed', 'skills/*.pyi', 'models/*.onnx', 'models/*.npz']},
+    package_data={PACKAGE: ['py.typed', 'models/*.onnx', 'models/*.npz']},
     data_files=[
         ('share/ament_index/resource_index/packages', [f'resource/{PACKAGE}']),
         (f'share/{PACKAGE}', ['package.xml']),

@@ -12,15 +12,11 @@ invariants | open_rmf > core. Nothing here imports `muster_sim`.
 import os
 from typing import TYPE_CHECKING, Any
 
-from muster import _moved
-
 if TYPE_CHECKING:
     from muster.client import AsyncClient as AsyncClient
     from muster.client import Client as Client
 
 __version__ = '0.8.0'
-
-_moved.install()
 
 # This must precede every import of rclpy, whichever program or module is the first to need it.
 if os.environ.get('RMW_IMPLEMENTATION') or os.environ.get('ROS_DISTRO'):

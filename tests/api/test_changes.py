@@ -8,7 +8,7 @@ import pytest
 
 from muster import Client
 from muster.client import RefusedError
-from muster.core.types import Patch, Response, Stop
+from muster.core.types import Stop
 
 from .test_server import TASK, problem
 
@@ -27,24 +27,6 @@ def test_a_change_may_depend_on_the_etag(server, call):
         with pytest.raises(RefusedError, match='revision'):
             team.amend('task_0001', priority=4, if_match=revision)
         assert team.task('task_0001').spec.priority == 3
-
-
-def test_a_leader_of_an_earlier_release_still_changes_tasks(server, call, monkeypatch):
-    send = server.transport.request_all
-    reason = 'parameters._muster: Object contains unknown field `patch`; see "Missions"'
-
-    async def request_all(requests, *rest):
-        if type(requests[0]) is Patch:
-            return [Response(requests[0].request_id, False, '', reason)]
-        return await send(requests, *rest)
-
-    monkeypatch.setattr(server.transport, 'request_all', request_all)
-    call('POST', '/tasks', TASK | {'retries': 5})
-    assert call('PATCH', '/tasks/task_0001', {'priority': 1}).ok
-    conditional = call('PATCH', '/tasks/task_0001', {'priority': 2}, headers={'If-Match': '"a"'})
-    assert 'upgrade' in conditional.json()['detail']
-    spec = call('GET', '/tasks/task_0001').json()['spec']
-    assert (spec['priority'], spec['retries']) == (1, 5)
 
 
 @pytest.mark.parametrize(

@@ -46,10 +46,8 @@ def test_the_teams_refusals_have_their_codes(server, call):
         ('there is no task like it', 'invalid', 409),
         ('gibt es nicht', 'not_found', 404),
         ('revision: 3', 'of_a_later_release', 409),
-        # From a leader of release 0.5:
-        ("there is no task 'task_0009'", '', 404),
         ('task_0001 is DONE already', '', 409),
     ],
 )
-def test_the_reason_counts_only_without_a_code(reason, code, status):
+def test_the_code_decides_and_not_the_reason(reason, code, status):
     assert refused(Response('r', False, '', reason, code)).problem.status == status

@@ -59,6 +59,7 @@ from muster.ros.base.conversions import (
     warning_to_msg,
 )
 from muster.ros.base.diagnostics import resource_statuses, squad_status, trust_status
+from muster.ros.base.operator_messages import refusal_to_msg
 
 ROBOTS = ('g1_1', 'g1_2')
 TERM = 3
@@ -96,6 +97,7 @@ class ScriptedPeer:
         self._team = publish(ros.TeamStatus, names.TEAM_STATUS, qos.STATE)
         self._array = publish(ros.TaskArray, names.TEAM_TASKS, qos.STATE)
         self._event = publish(ros.Event, names.TEAM_EVENTS, qos.EVENTS)
+        self._refusal = publish(ros.RequestRefusal, names.TEAM_REFUSALS, qos.REQUESTS)
         self._response = publish(ros.TaskResponse, names.TASK_RESPONSES, qos.REQUESTS)
         self._diagnostics = publish(DiagnosticArray, names.DIAGNOSTICS, qos.DIAGNOSTICS)
         self._alert = publish(ros.Alert, names.TEAM_ALERTS, qos.ALERTS)
@@ -177,6 +179,8 @@ class ScriptedPeer:
             self._tasks[request.request_id] = task
             answer = Response(request.request_id, True, task.id)
             self._say('task_submitted', task.id)
+        if not answer.accepted:
+            self._refusal.publish(refusal_to_msg(answer, 'g1_1'))
         self._response.publish(response_to_msg(answer, 'g1_1'))
 
     def _tell(self) -> None:

@@ -197,7 +197,12 @@ def test_a_campaign_predicts_a_slow_team_from_what_that_has_learned(tmp_path, wa
     with monkeypatch.context() as slow:
         slow.setattr('muster.skills.inspect.DEFAULT_S', 9.0)
         true = capacity()
-    learning = of_team([one.coordinator.learning_status() for one in runs[0].robots.values()])
+    learning = of_team(
+        [
+            one.coordinator.services.by_name['learning'].own.status
+            for one in runs[0].robots.values()
+        ]
+    )
     team = SimpleNamespace(models=lambda: SimpleNamespace(learning=learning))
     monkeypatch.setattr('muster.client.Client', lambda **_: nullcontext(team))
     monkeypatch.setattr('muster.cli.client.connection.prepare_at_first_use', lambda: None)

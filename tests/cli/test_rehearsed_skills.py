@@ -20,7 +20,7 @@ POLISH = GO | {'kind': 'polish'}
 CARRY = {'name': 'carry', 'at': 0, 'kind': 'carry_parcel', 'stops': ['b', 'c']}
 SKILL = """
 from muster.core.types import Outcome
-from muster.runtime.skills import BackgroundSkill, SkillStep, Twist2D
+from muster.execution.skills import BackgroundSkill, SkillStep, Twist2D
 
 class Polish:
     def __init__(self, spec, world):

@@ -301,21 +301,26 @@ def test_robots_are_stopped_while_somebody_holds_all_connections(start, tmp_path
         with contextlib.ExitStack() as held:
             for _ in range(300):
                 held.enter_context(socket.create_connection(('localhost', address.port), 90))
-            assert asyncio.run(stop('g1_1', address.geturl())) == {'troubles': []}
+            assert asyncio.run(stop('g1_1', address.geturl()))['troubles'] == []
             assert len([*Path(f'/proc/{server.pid}/fd').iterdir()]) > 300
         server.terminate()
         assert server.wait(90) == 0
 
 
+OF_PAGE = {'Muster-Dashboard': '1'}
+
+
 async def stop(robot, address):
     """From the page, as soon as it has found the team."""
     aiohttp = pytest.importorskip('aiohttp')
-    order = {'is_stopped': True, 'robots': [robot]}
+    order = {'robots': [robot]}
     async with aiohttp.ClientSession(address) as session:
         async with session.ws_connect('live', ssl=False) as live:
             while f'"{robot}"' not in await live.receive_str(timeout=90):
                 pass
-        async with session.post('estop', json=order, ssl=False) as response:
+        async with session.post(
+            'api/v1/estop', json=order, headers=OF_PAGE, ssl=False
+        ) as response:
             return await response.json()
 
 
@@ -337,8 +342,10 @@ async def visit(address, token):
         spec = {'kind': 'inspect', 'stops': [{'place': 'shelf_a_north'}]}
         for kind, answer in (('inspect', (True, '')), ('dance', (False, 'no robot has a skill'))):
             request = {'type': 'submit', 'request_id': kind, 'spec': {**spec, 'kind': kind}}
-            async with session.post('requests', json=request) as response:
-                told = await response.json()
+            async with session.post(
+                'api/v1/requests', json={'requests': [request]}, headers=OF_PAGE
+            ) as response:
+                (told,) = (await response.json())['responses']
             assert told['accepted'] is answer[0]
             assert told['reason'].startswith(answer[1])
         async with session.get('tasks/task_0001') as response:

@@ -22,6 +22,7 @@ from muster.api.server import add_api
 from muster.api.tokens import Tokens
 from muster.dashboard.server.certificate import Certificate
 from muster.dashboard.web.access import COOKIE, SIGNED_IN_S, Access
+from muster.dashboard.web.api_session import HEADER
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.blame import LOGGER
 from muster.dashboard.web.deeds import Deeds
@@ -34,7 +35,9 @@ from .certificates import certificate_for
 from .page_stage import KEY, MadeUpContact
 
 CANCEL = {'type': 'cancel', 'request_id': 'one', 'task_id': 'task_0001'}
-STOP, GO_ON = {'is_stopped': True}, {'is_stopped': False}
+BATCH = {'requests': [CANCEL]}
+REQUESTS, STOP, GO_ON = '/api/v1/requests', '/api/v1/estop', '/api/v1/estop/release'
+OF_PAGE = {HEADER: '1'}
 
 
 class House:
@@ -96,7 +99,7 @@ def house(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[House]:
 
 
 async def status(client: TestClient, path: str, body: Any) -> int:
-    return (await client.post(path, json=body)).status
+    return (await client.post(path, json=body, headers=OF_PAGE)).status
 
 
 @pytest.mark.parametrize(
@@ -116,9 +119,9 @@ def test_everybody_may_do_what_they_may(
         if who:
             token = KEY.token if who == 'owner' else getattr(house, who)
             assert await status(client, '/sign-in', {'token': token}) == 200
-        assert await status(client, '/requests', CANCEL) == cancels
-        assert await status(client, '/estop', STOP) == stops
-        assert await status(client, '/estop', GO_ON) == lets_go_on
+        assert await status(client, REQUESTS, BATCH) == cancels
+        assert await status(client, STOP, {}) == stops
+        assert await status(client, GO_ON, {}) == lets_go_on
         assert await status(client, '/failures', {'robot': 'a', 'failure': 'push'}) == cancels
 
     house.visit(visit, remote)
@@ -135,7 +138,7 @@ def test_everybody_may_do_what_they_may(
 def test_a_browser_is_a_stranger_once(house: House, change: str) -> None:
     async def visit(client: TestClient) -> None:
         await client.post('/sign-in', json={'token': house.alice})
-        assert await status(client, '/requests', CANCEL) == 200
+        assert await status(client, REQUESTS, BATCH) == 200
         cookies = client.session.cookie_jar.filter_cookies(client.make_url('/'))
         badge = cookies[COOKIE].value
         if change == 'time':
@@ -150,9 +153,9 @@ def test_a_browser_is_a_stranger_once(house: House, change: str) -> None:
             name, until, seal = badge.split('.')
             other = {'forged': f'{name}.{int(until) + 1}.{seal}', 'borrowed': f'.{until}.{seal}'}
             client.session.cookie_jar.update_cookies({COOKIE: other[change]}, client.make_url('/'))
-        assert await status(client, '/requests', CANCEL) == 403
+        assert await status(client, REQUESTS, BATCH) == 403
         # Whatever is wrong with the operators, robots can be stopped.
-        assert await status(client, '/estop', STOP) == 200
+        assert await status(client, STOP, {}) == 200
 
     house.visit(visit)
 
@@ -165,7 +168,7 @@ def test_tokens_cannot_be_guessed_for_long_but_robots_are_always_stopped(house: 
         response = await client.post('/sign-in', json={'token': house.alice})
         assert response.status == 429
         assert 0 < int(response.headers['Retry-After']) <= 12
-        assert {await status(client, '/estop', STOP) for _ in range(60)} == {200}
+        assert {await status(client, STOP, {}) for _ in range(60)} == {200}
 
     house.visit(visit)
     assert len(house.contact.stopped) == 60
@@ -174,8 +177,8 @@ def test_tokens_cannot_be_guessed_for_long_but_robots_are_always_stopped(house: 
 @pytest.mark.parametrize('badge', ['', 'alice', 'a.b.c', '.1.ü', 'alice.99999999999.ü', '.9.a.b'])
 def test_a_badge_that_is_none_is_a_stranger_s(house: House, badge: str) -> None:
     async def visit(client: TestClient) -> None:
-        headers = {'Cookie': f'{COOKIE}={badge}'}
-        assert (await client.post('/requests', json=CANCEL, headers=headers)).status == 403
+        headers = {'Cookie': f'{COOKIE}={badge}', **OF_PAGE}
+        assert (await client.post(REQUESTS, json=BATCH, headers=headers)).status == 403
 
     house.visit(visit)
 
@@ -183,7 +186,8 @@ def test_a_badge_that_is_none_is_a_stranger_s(house: House, badge: str) -> None:
 def test_too_many_requests_have_to_wait(house: House) -> None:
     async def visit(client: TestClient) -> None:
         await client.post('/sign-in', json={'token': house.alice})
-        found = [await status(client, '/requests', CANCEL) for _ in range(200)]
+        push = {'robot': 'a', 'failure': 'push'}
+        found = [await status(client, '/failures', push) for _ in range(200)]
         assert 50 <= found.count(200) < 200
         assert {*found} == {200, 429}
 
@@ -197,9 +201,9 @@ def test_nobody_can_have_the_log_forget_what_was_done(
 
     async def visit(client: TestClient) -> None:
         await client.post('/sign-in', json={'token': house.alice})
-        assert await status(client, '/requests', CANCEL) == 200
+        assert await status(client, REQUESTS, BATCH) == 200
         client.session.cookie_jar.clear()
-        tries = [await status(client, '/requests', CANCEL) for _ in range(100)]
+        tries = [await status(client, REQUESTS, BATCH) for _ in range(100)]
         assert {*tries} == {403}
 
     house.visit(visit)
@@ -220,7 +224,7 @@ def test_who_only_looks_does_not_keep_robots_busy_with_questions(house: House) -
 def test_what_is_too_long_is_not_read(house: House) -> None:
     async def visit(client: TestClient) -> None:
         await client.post('/sign-in', json={'token': house.alice})
-        assert await status(client, '/requests', {**CANCEL, 'task_id': 'a' * 100_000}) == 413
+        assert await status(client, '/failures', {'robot': 'a' * 100_000}) == 413
 
     house.visit(visit)
 
@@ -239,7 +243,7 @@ def test_only_files_of_the_page_are_served(house: House, path: str) -> None:
     house.visit(visit)
 
 
-_TO_STOP = 'POST /estop HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n'
+_SIGN_IN = 'POST /sign-in HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n'
 
 
 @pytest.mark.parametrize(
@@ -249,8 +253,8 @@ _TO_STOP = 'POST /estop HTTP/1.1\r\nHost: localhost\r\nContent-Type: application
         ('what?\r\n\r\n', b'400'),
         (f'GET /{"a" * 300} HTTP/1.1\r\nHost: localhost\r\n\r\n', b'404'),
         (f'GET /{"a" * 10_000} HTTP/1.1\r\nHost: localhost\r\n\r\n', b'400'),
-        (f'{_TO_STOP}Content-Encoding: gzip\r\nContent-Length: 3\r\n\r\nabc', b'400'),
-        (f'{_TO_STOP}Content-Length: 30\r\n\r\nabc', b''),
+        (f'{_SIGN_IN}Content-Encoding: gzip\r\nContent-Length: 3\r\n\r\nabc', b'400'),
+        (f'{_SIGN_IN}Content-Length: 30\r\n\r\nabc', b''),
     ],
 )
 def test_what_visitors_do_wrong_fills_no_log(
@@ -356,3 +360,12 @@ def test_the_dashboard_calls_the_api_with_its_visitors_rights(
     assert len(house.contact.asked) == (statuses[1] == 200) + 2 * (statuses[2] == 200)
     done = [one for one in house.deeds if one['kind'] != 'sign-in' and 'refusal' not in one]
     assert [one['who'] for one in done] == [who] * statuses.count(200)
+
+
+@pytest.mark.parametrize('path', ['/requests', '/estop', '/body', '/help/g1_1/drive'])
+def test_robots_are_commanded_only_through_the_api(house, path):
+    async def visit(client):
+        await client.post('/sign-in', json={'token': house.alice})
+        assert await status(client, path, {}) in (404, 405)
+
+    house.visit(visit)

@@ -121,7 +121,10 @@ def test_alerts_lead_with_their_subjects_on_every_tab_and_are_acknowledged_apart
 def test_whoever_may_stop_robots_may_start_an_evacuation_but_not_end_it(stage):
     def post(is_evacuating):
         body = {'type': 'set_evacuation', 'request_id': 'a', 'is_evacuating': is_evacuating}
-        return requests.post(f'{stage.address}requests', json=body, timeout=30).status_code
+        url, headers = f'{stage.address}api/v1/requests', {'Muster-Dashboard': '1'}
+        return requests.post(
+            url, json={'requests': [body]}, headers=headers, timeout=30
+        ).status_code
 
     assert [post(True), post(False)] == [200, 403]
 
@@ -130,12 +133,12 @@ def test_behind_a_proxy_only_the_public_origin_is_taken_and_nobody_is_local():
     with PageStage(public_url=f'{PUBLIC}:443/robots/') as stage:
 
         def post(path, body, origin=PUBLIC):
-            headers = {'Origin': origin, 'Host': 'ops.example'}
+            headers = {'Origin': origin, 'Host': 'ops.example', 'Muster-Dashboard': '1'}
             return requests.post(stage.address + path, json=body, headers=headers, timeout=30)
 
         assert post('sign-in', {'token': KEY.token}, 'https://other.example').status_code == 403
         assert 'Secure' in post('sign-in', {'token': KEY.token}).headers['Set-Cookie']
-        assert post('estop', {'is_stopped': True}).status_code == 403
+        assert post('api/v1/estop', {}).status_code == 403
         assert stage.contact.stopped == []
 
 

@@ -14,7 +14,6 @@ import pytest
 from aiohttp import CookieJar
 from aiohttp.test_utils import TestClient, TestServer
 
-from muster.core.types import Amend, Pose2D, SetLane, Stop, Submit
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import BACKLOG, Audience
 from muster.dashboard.web.deeds import Deeds
@@ -129,43 +128,21 @@ def test_a_browser_that_is_far_behind_gets_the_document_anew() -> None:
     assert asyncio.run(run()) == ['{"whole":{}}', f'{{"whole":{{"now":{BACKLOG + 2}}}}}']
 
 
-def test_a_request_reaches_the_team_as_it_was_put() -> None:
-    spec = {'kind': 'go_to', 'stops': [{'place': 'dock'}, {'pose': {'x': 1, 'y': -2}}]}
-    body = {'type': 'submit', 'request_id': 'one', 'spec': spec}
-    status, answer, contact = post('/requests', body)
-    assert (status, answer['accepted'], answer['task_id']) == (200, True, 'task_0001')
-    (asked,) = contact.asked
-    assert isinstance(asked, Submit)
-    assert asked.spec.stops == (Stop(place='dock'), Stop(pose=Pose2D(1.0, -2.0)))
-    body = {'type': 'set_lane', 'request_id': 'two', 'a': 'a', 'b': 'b', 'is_closed': True}
-    assert post('/requests', body)[2].asked == [SetLane('owner/two', 'a', 'b', True)]
-
-
-def test_a_task_can_be_changed_by_what_is_told_of_it() -> None:
+def test_a_task_is_told_with_its_explanation() -> None:
     async def visit(client: TestClient) -> None:
         told = await (await client.get('/tasks/task_0001')).json()
         assert told['explanation']['refusals'] == {'g1_2': 'lacks arms'}
-        spec = {**told['spec'], 'priority': 200}
-        body = {'type': 'amend', 'request_id': 'one', 'task_id': 'task_0001', 'spec': spec}
-        assert (await client.post('/requests', json=body)).status == 200
+        assert told['spec']['deadline_s'] == 90.0
         gone = await client.get('/tasks/task_9999')
         assert (gone.status, await gone.json()) == (409, {'error': "there is no task 'task_9999'"})
 
-    (asked,) = served(visit).asked
-    assert isinstance(asked, Amend)
-    assert (asked.spec.priority, asked.spec.deadline_s) == (200, 90.0)
-
-
-def test_a_refusal_comes_in_the_words_of_the_team() -> None:
-    body = {'type': 'submit', 'request_id': 'one', 'spec': {'kind': 'dance'}}
-    status, answer, _ = post('/requests', body)
-    assert (status, answer['reason']) == (200, "no robot has a skill 'dance'")
+    served(visit)
 
 
 def test_what_is_no_request_says_where_it_is_wrong() -> None:
-    status, answer, contact = post('/requests', {'type': 'cancel', 'request_id': 7})
+    status, answer, contact = post('/failures', {'robot': 7, 'failure': 'push'})
     assert status == 400
-    assert '$.request_id' in answer['error']
+    assert '$.robot' in answer['error']
     assert not contact.asked
 
 
@@ -192,8 +169,8 @@ def test_failures_are_checked_before_the_simulator_is_asked() -> None:
     ],
 )
 def test_other_web_sites_can_neither_look_nor_act(headers: dict[str, str], refusal: str) -> None:
-    body = {'type': 'cancel', 'request_id': 'one', 'task_id': 'task_0001'}
-    status, answer, contact = post('/requests', body, **headers)
+    body = {'robot': 'g1_1', 'failure': 'push'}
+    status, answer, contact = post('/failures', body, **headers)
     assert (status, contact.asked) == (403, [])
     assert answer['error'].startswith(refusal)
 
@@ -206,8 +183,8 @@ def test_other_web_sites_can_neither_look_nor_act(headers: dict[str, str], refus
 
 def test_a_form_of_another_site_is_no_request() -> None:
     async def visit(client: TestClient) -> None:
-        text = '{"type": "cancel", "request_id": "one", "task_id": "task_0001"}'
-        response = await client.post('/requests', data=text)
+        text = '{"robot": "g1_1", "failure": "push"}'
+        response = await client.post('/failures', data=text)
         assert response.status == 415
 
     assert not served(visit).asked

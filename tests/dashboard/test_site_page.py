@@ -242,7 +242,7 @@ def test_the_live_page_says_which_areas_are_in_force(page, stage):
     expect(line).not_to_contain_text('not in force')
 
 
-@pytest.mark.parametrize('path', ['site/edit', 'site/change', 'help/g1_1/drive'])
+@pytest.mark.parametrize('path', ['site/edit', 'site/change'])
 def test_whoever_is_no_operator_changes_nothing(stage, path):
     body = {'text': BUILDING}
     assert requests.post(stage.address + path, json=body, timeout=30).status_code == 403

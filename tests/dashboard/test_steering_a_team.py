@@ -214,7 +214,9 @@ def test_an_operator_changes_the_site_and_helps_a_robot(serve: Serve) -> None:
 
         def ask(**request: Any) -> None:
             request['request_id'] = uuid.uuid4().hex
-            answer = page.request.post(urljoin(address, 'requests'), data=request).json()
+            url, headers = urljoin(address, 'api/v1/requests'), {'Muster-Dashboard': '1'}
+            sent = page.request.post(url, data={'requests': [request]}, headers=headers)
+            (answer,) = sent.json()['responses']
             assert answer['accepted'], answer
 
         ask(type='set_lane', is_closed=True, a='middle', b='east')

@@ -177,6 +177,6 @@ def test_a_route_that_was_not_walked_is_not_learned_as_speed(tmp_path):
     with VirtualTeam(file, skills={'look': LookFromAfar}) as team:
         team.run(3)
         team.client.submit('look', ['east']).wait(30)
-        learning = team.simulation.robots['r1'].coordinator.learning_status()
+        learning = team.simulation.robots['r1'].coordinator.services.by_name['learning'].own.status
         (speed,) = (one for one in learning.values if one.quantity == 'speed')
         assert metres(team, 'r1', 'bay2') < 0.1 and speed.learned == pytest.approx(speed.stated)

@@ -278,10 +278,11 @@ def test_a_wait_for_a_person_is_not_learned(tmp_path):
         team.run(25)
         team.remove_person('ann')
         team.client.wait(task.id)
-        delayed = coordinator.learning_memory()
+        delayed = coordinator.services.by_name['learning'].own.memory
         team.client.wait(team.client.submit('go_to', ['c']).id)
         assert (
-            not (delayed and delayed.records) and len(coordinator.learning_memory().records) == 1
+            not (delayed and delayed.records)
+            and len(coordinator.services.by_name['learning'].own.memory.records) == 1
         )
 
 
@@ -293,7 +294,9 @@ def test_a_correction_of_team_time_is_not_learned(tmp_path):
         team.client.perform('set_time', to=team.now + 60)
         assert team.client.wait(task.id).state is TaskState.DONE
         team.client.wait(team.client.submit('go_to', ['c']).id)
-        assert [one.seconds < 60 for one in coordinator.learning_memory().records] == [True]
+        assert [
+            one.seconds < 60 for one in coordinator.services.by_name['learning'].own.memory.records
+        ] == [True]
 
 
 def test_people_in_an_area_that_robots_keep_out_of_are_a_mistake(tmp_path):

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The messages of detectors and of camera ladders, also of release 0.6.0, reach the senses."""
+"""The messages of detectors and of camera ladders reach the senses."""
 
 import math
 
@@ -107,7 +107,7 @@ def test_a_camera_is_a_source_and_the_oldest_source_sets_the_age(tmp_path):
         robot.wish = Twist2D()
         robot.walked(2)
         assert robot.body.view(robot.now).people is None
-        tell(robot, 'neighbours', 4.0, 5.0, frame='base_footprint', age_s=0.8)
+        robot.say('people_readings', reading(robot, 'people', 4.0, 5.0, age_s=0.8))
         robot.walked(0.5)
         sensed = robot.body.view(robot.now).people
         assert xs_of(sensed.poses) == [4.0, 5.0] and not robot.flaw
@@ -145,24 +145,15 @@ def nobody(robot, age_s):
 def test_a_robot_walks_for_as_long_as_its_cameras_picture_counts(camera_robot):
     robot = camera_robot
     assert robot.walked(1) == 0
-    robot.say('neighbours', nobody(robot, 1.2))
+    robot.say('people_readings', reading(robot, 'people', age_s=1.2))
     assert robot.walked(10) == pytest.approx(0.5 * (3.0 - 1.2), abs=0.06)
-
-
-def test_an_inference_node_that_cannot_notice_a_frozen_picture_raises_a_doubt(camera_robot):
-    robot = camera_robot
-    robot.walked(1)
-    assert not list(robot.body.detections.doubts())
-    robot.drivers['neighbours'] = lambda: nobody(robot, 0.0)
-    assert robot.walked(2) > 0.9
-    assert any('frozen' in one for one in robot.body.detections.doubts())
 
 
 def test_a_person_is_placed_by_where_the_robot_was_and_beside_those_of_a_driver(camera_robot):
     robot = camera_robot
-    robot.drivers['neighbours'] = lambda: nobody(robot, 0.0)
+    robot.drivers['people_readings'] = lambda: reading(robot, 'people')
     assert robot.walked(4) > 1.9
-    robot.say('neighbours', robot.stamped(bodies(5.0, frame='base_footprint'), 2.0))
+    robot.say('people_readings', reading(robot, 'people', 5.0, age_s=2.0))
     assert not robot.body.view(robot.now).senses_others  # It sees neither robots nor behind it.
     robot.say('neighbours', robot.stamped(bodies(-9.0)))
     seen = sorted(one.x for one in robot.body.view(robot.now).neighbours)
@@ -172,11 +163,10 @@ def test_a_person_is_placed_by_where_the_robot_was_and_beside_those_of_a_driver(
 
 def test_a_person_who_leaves_the_picture_at_its_side_is_remembered(camera_robot):
     robot = camera_robot
-    robot.wish, message = Twist2D(), nobody(robot, 0.0)
-    message.poses = [Pose(position=Point(x=x, y=y)) for x, y in ((1.0, 0.8), (2.0, 0.0))]
+    robot.wish, people = Twist2D(), (1.0 + 0.8j, 2.0)
     robot.walked(1)
-    robot.say('neighbours', robot.stamped(message))
-    robot.drivers['neighbours'] = lambda: nobody(robot, 0.0)
+    robot.say('people_readings', reading(robot, 'people', *people))
+    robot.drivers['people_readings'] = lambda: reading(robot, 'people')
 
     def known_after(seconds):
         robot.walked(seconds)
@@ -184,7 +174,7 @@ def test_a_person_who_leaves_the_picture_at_its_side_is_remembered(camera_robot)
 
     assert known_after(10) == [(1.0, 0.8)]  # The camera shows that the other one has gone.
     assert known_after(6) == []
-    robot.say('neighbours', robot.stamped(message))
+    robot.say('people_readings', reading(robot, 'people', *people))
     robot.yaw = 0.7
     assert known_after(1) == [(2.0, 0.0)]
 
@@ -199,10 +189,10 @@ def test_a_cameras_problem_becomes_an_alert(camera_robot):
     assert not robot.alerts['camera_failed']
 
 
-def reading(robot, ladder, *xs):
+def reading(robot, ladder, *xs, age_s=0.0):
     people = tuple(SeenPerson(complex(x)) for x in xs)
     seen = PeopleReading(ladder, people, (0j, 5 - 3j, 5 + 3j))
-    return reading_to_msg(seen, robot.stamped(PoseArray()).header.stamp)
+    return reading_to_msg(seen, robot.stamped(PoseArray(), age_s).header.stamp)
 
 
 def known(robot):

@@ -1,4 +1,4 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Programs written against earlier releases."""
+"""Skills, drivers and files of users, which an upgrade must not break."""

@@ -1,29 +1,23 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Skills as each release's manual shows or describes them, beside a teammate in virtual time.
-
-The files in `programs` are copies from those manuals. Never change them.
-"""
+"""Skills as the manual shows or describes them, beside a teammate in virtual time."""
 
 import math
-import runpy
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
+from tests.docs.pages import all_blocks
 from tests.traffic.floors import Site, hall
 from tests.traffic.test_piloted_team import pilots  # noqa: F401
 
 from muster.core.types import Outcome, Pose2D, separation
-from muster.runtime.skills import SkillStep, Twist2D
+from muster.execution.skills import SkillStep, Twist2D
 from muster.simulation.run import REAL_SKILLS
 from muster.skills.go_to import GoTo
 
 pytestmark = [pytest.mark.background, pytest.mark.slow]
 
-PROGRAMS = Path(__file__).with_name('programs')
-RELEASES = sorted(one.name for one in PROGRAMS.iterdir())
 STOPS = ('p0_0', 'p1_0', 'p1_1')
 
 
@@ -128,31 +122,28 @@ def test_a_skill_that_stands_on_its_way_keeps_its_task(tmp_path, skill):
     assert [task.attempt for task in site.run.ledger.tasks.values()] == [1]
 
 
-def documented(release, name):
-    return runpy.run_path(str(PROGRAMS / release / f'{name}.txt'))[name]
+def documented(name):
+    (block,) = (one for one in all_blocks('python') if f'class {name}:' in one.code)
+    names = {'__name__': __name__}
+    exec(block.code, names)
+    return names[name]
 
 
-@pytest.mark.parametrize('release', RELEASES)
-def test_the_skill_of_the_tutorial(tmp_path, release):
-    works_beside_a_teammate(tmp_path, documented(release, 'LookAround'), 'p0_0')
-
-
-@pytest.mark.parametrize('release', RELEASES)
-def test_the_piloted_skill(tmp_path, pilots, release):  # noqa: F811
+def test_the_piloted_skill(tmp_path, pilots):  # noqa: F811
     def skill(spec, world):
-        return documented(release, 'Listen')(min(pilots, key=lambda x: -x.here.y), spec, world)
+        return documented('Listen')(min(pilots, key=lambda x: -x.here.y), spec, world)
 
     works_beside_a_teammate(tmp_path, skill, 'p0_0')
 
 
 def test_the_skill_that_asks_for_help(tmp_path):
-    site = team(tmp_path, lambda spec, world: documented('0.3.0', 'Weigh')())
+    site = team(tmp_path, lambda spec, world: documented('Weigh')())
     site.submit('p0_2', kind='own', robot='r0')
     site.until(lambda: site.run.ledger.duty.help_for('r0'), 10)
 
 
 def test_the_skill_that_returns_a_picture(tmp_path):
-    class WithCamera(documented('0.3.0', 'Photograph')):
+    class WithCamera(documented('Photograph')):
         def step(self, body):
             return super().step(replace(body, picture=b'jpeg'))
 

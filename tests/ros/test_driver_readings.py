@@ -11,11 +11,11 @@ from typing import Any
 
 import psutil
 import pytest
-from muster.ros.skills.battery import BatteryGauge
 from sensor_msgs.msg import BatteryState
 
 from muster.core.types import Pose2D
 from muster.execution.motion_monitor import MotionMonitor
+from muster.execution.senses.battery import BatteryGauge
 from muster.execution.skills import Twist2D
 from muster.ros.skills.driver_diagnostics import number_in
 from muster.runtime import computer

@@ -24,7 +24,6 @@ from muster.core.types import Pose2D
 from muster.execution import level_change
 from muster.ros.base.fuse import Fuse
 from muster.ros.skills.body import Body
-from muster.ros.skills.level_change import LevelChange
 from muster.ros.skills.map_client import MapClient
 
 pytestmark = pytest.mark.ros
@@ -112,13 +111,3 @@ def test_plain_odometry_goes_on_from_the_cabin(ride):
     ride.change.begin('L2', WORLD)
     ride.until(lambda: not ride.body.is_localising)
     assert ride.body.pose == Pose2D(5.2, 0.0, 0.0, 'L2')
-
-
-def test_a_program_of_release_0_6_gives_the_node_and_the_world_once(ride):
-    heard = ride.serve_maps(LoadMap.Response.RESULT_SUCCESS)
-    ride.change = LevelChange(ride.nodes[0], ride.body, WORLD)
-    ride.change.begin('L2')
-    ride.until(lambda: len(heard) > 1)
-    assert heard[0].exists() and isinstance(heard[1], PoseWithCovarianceStamped)
-    ride.change.close()
-    assert not heard[0].exists()

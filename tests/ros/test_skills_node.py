@@ -40,7 +40,7 @@ from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.coordinator.skill_client import SkillClient
-from muster.ros.skills.skill_host import Workplace
+from muster.ros.skills.skill_host import SkillHost
 from muster.ros.skills.skills_node import SkillsNode
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.world_file import Place, World
@@ -190,8 +190,8 @@ def test_ended_attempts_leave_no_futures_behind(stage: Stage) -> None:
 
 
 def test_an_idle_body_is_commanded_more_often_than_it_is_stepped(stage, monkeypatch):
-    steps, step, before = [], Workplace.step, len(stage.commands)
-    monkeypatch.setattr(Workplace, 'step', lambda self: steps.append(step(self)))
+    steps, step, before = [], SkillHost.step, len(stage.commands)
+    monkeypatch.setattr(SkillHost, 'step', lambda self: steps.append(step(self)))
     stage.until(lambda: len(steps) > 3 and len(stage.commands) - before > len(steps) + 5)
     assert all(one == Twist() for one in stage.commands)
     stage.walk()
@@ -461,9 +461,9 @@ def test_a_robot_is_stopped_before_its_disk_knows(
     """A disk may take seconds."""
     stage.walk()
     steps: list[str] = []
-    freeze = Workplace.freeze
+    freeze = SkillHost.freeze
 
-    def frozen(workplace: Workplace, reason: str) -> None:
+    def frozen(workplace: SkillHost, reason: str) -> None:
         steps.append('stops')
         freeze(workplace, reason)
 
@@ -471,7 +471,7 @@ def test_a_robot_is_stopped_before_its_disk_knows(
         steps.append('writes')
         return ''
 
-    monkeypatch.setattr(Workplace, 'freeze', frozen)
+    monkeypatch.setattr(SkillHost, 'freeze', frozen)
     monkeypatch.setattr(Brake, 'write_down', write_down)
     brake = stage.skills.create_client(SetBool, names.ESTOP)
     stage.until(brake.service_is_ready)

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from muster.core.health.fault_tree import Mode, Provision
-from muster.core.health.faults import Gate, Limit, Silence
+from muster.core.health.faults import Combination, Limit, Silence
 from muster.core.types import ConfigurationError
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import share_folder
@@ -42,9 +42,9 @@ modes:
         'hot': Limit('knee/temperature', 80.0, True, 70.0, 3.0),
         'dim': Limit('lamp/light', 5.0, False, 5.0, within_s=60.0),
         'lost': Silence('lidar/points', 5.0),
-        'one': Gate(('hot', 'dim'), 1),
-        'each': Gate(('hot', 'dim'), 2),
-        'two': Gate(('hot', 'dim', 'lost'), 2),
+        'one': Combination(('hot', 'dim'), 1),
+        'each': Combination(('hot', 'dim'), 2),
+        'two': Combination(('hot', 'dim', 'lost'), 2),
     }
     assert tree.provisions == (
         Provision(Mode.LIMP, ('two',), 0.5, frozenset({'walk', 'arms'})),

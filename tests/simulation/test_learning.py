@@ -86,7 +86,7 @@ def test_operators_freeze_reset_and_thaw(tmp_path):
     frozen, speeds = team.run.ledger.learned, team.speeds()
     team.work(20)
     assert (team.run.ledger.learned, team.speeds()) == (frozen, speeds)
-    status = team.run.robots['r0'].coordinator.learning_status()
+    status = team.run.robots['r0'].coordinator.services.by_name['learning'].own.status
     assert status.is_frozen
     assert (status.values[0].stated, status.values[0].learned) == (2 * SPEED, TRUE)
     assert status.errors[-1].learned <= status.errors[-1].stated
@@ -185,12 +185,12 @@ def test_a_task_under_way_when_learning_begins_is_measured_from_its_start(tmp_pa
     old.config = replace(old.config, features=SUPPORTED)
     old.boot()
     own = team.run.robots['r2'].coordinator
-    assert own.learning_status() is None
+    assert own.services.by_name['learning'].own.status is None
     team.wait(10)
-    assert own.learning_status() is not None
+    assert own.services.by_name['learning'].own.status is not None
     assert team.run.ledger.tasks[task_id].state is TaskState.EXECUTING
     team.wait(15)
-    (record,) = own.learning_memory().records
+    (record,) = own.services.by_name['learning'].own.memory.records
     assert record.seconds > 20
 
 
@@ -213,7 +213,7 @@ def test_an_update_with_nan_is_dropped_and_reported(tmp_path):
     effects = leader.host.step(EnvelopeReceived(sender, 1, 0, *encode_message(bad)), leader.now())
     told = [(one.kind, one.subject) for one in effects if isinstance(one, Report)]
     assert told == [('update_dropped', sender)]
-    assert leader.coordinator.mean_update(leader.now()) is None
+    assert leader.coordinator.leader_services.by_name['learning'].mean_update(leader.now()) is None
 
 
 def test_learning_can_be_turned_off_again(tmp_path):

@@ -42,7 +42,7 @@ def test_two_squads_train_a_model_despite_a_failover_and_a_robot_that_makes_nan(
             assert run.leader not in ('', leader)
             run.robots[leader].boot()
         for name, robot in run.robots.items():
-            for due in robot.host.training_due() if robot.is_up else ():
+            for due in robot.host.work_due() if robot.is_up else ():
                 result = run_step(lambda name=name: Mean(data[name]), due, files)
                 failures.append(result.failure)
                 averaged_for |= {due.group} if due.fits else set()
@@ -59,5 +59,5 @@ def test_a_robot_at_work_does_not_train(tmp_path):
     team = LearningTeam(tmp_path, trains=['mean'])
     team.submit('p4_2', robot='r0')
     team.wait(2.0)
-    due = [bool(one.host.training_due()) for one in team.run.robots.values()]
+    due = [bool(one.host.work_due()) for one in team.run.robots.values()]
     assert due == [False, True, True]

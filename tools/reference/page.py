@@ -137,7 +137,11 @@ def submit(page: Page, kind: str, places: list[str]) -> None:
     """As whoever has signed in on the page."""
     spec = {'kind': kind, 'stops': [{'place': place} for place in places]}
     body = {'type': 'submit', 'request_id': uuid.uuid4().hex, 'spec': spec}
-    answer = page.request.post(urljoin(page.url, '/requests'), data=body)
+    answer = page.request.post(
+        urljoin(page.url, '/api/v1/requests'),
+        data={'requests': [body]},
+        headers={'Muster-Dashboard': '1'},
+    )
     assert answer.ok, answer.text()
 
 

@@ -22,7 +22,6 @@ from muster.api import background, inputs
 from muster.api.problems import ProblemError, refused
 from muster.client import models, wire
 from muster.client.incidents import read_incidents
-from muster.client.patching import send_all
 from muster.client.remedies import apply_remedy
 from muster.client.sites import SiteChange, SiteEdit, SiteFile, rollback_edit
 from muster.client.transport import (
@@ -161,7 +160,7 @@ async def _ask(call: Call, requests: Sequence[Request]) -> list[Response | None]
         if isinstance(request, types.Submit) and not request.spec.requester:
             fields['spec'] = msgspec.structs.replace(request.spec, requester=call.operator)
         named.append(msgspec.structs.replace(request, **fields))
-    return await send_all(call.team, named, lambda response: None, call.query.timeout_s)
+    return await call.team.request_all(named, lambda response: None, call.query.timeout_s)
 
 
 def _id_of(call: Call, given: str) -> types.RequestId:

@@ -26,7 +26,6 @@ from muster.client.errors import (
 )
 from muster.client.identity import account, new_request_id
 from muster.client.incidents import Incident, read_incidents
-from muster.client.patching import send_all
 from muster.client.remedies import apply_remedy
 from muster.client.sites import (
     DEFAULT_NAME,
@@ -258,7 +257,7 @@ class AsyncClient:
         unanswered for `timeout` seconds, no further ones are sent.
         """
         tell = on_answer or (lambda response: None)
-        return await send_all(self._transport, list(requests), tell, timeout or self._timeout)
+        return await self._transport.request_all(list(requests), tell, timeout or self._timeout)
 
     async def submit(
         self,

@@ -23,7 +23,7 @@ from yarl import URL
 
 from muster.client import errors, wire
 from muster.client.identity import account
-from muster.client.incidents import Incident, incidents_by_status
+from muster.client.incidents import Incident
 from muster.client.sites import S_PER_MB, SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.client.transport import (
     Alert,
@@ -266,10 +266,7 @@ class HttpTransport:
             return ()
 
     async def incidents(self) -> tuple[Incident, ...]:
-        try:
-            return (await self._read('/incidents', wire.Incidents)).incidents
-        except errors.NotFoundError:  # The server is of release 0.6 or older.
-            return await incidents_by_status(self)
+        return (await self._read('/incidents', wire.Incidents)).incidents
 
     async def status(self) -> Status:
         return await self._read('/team', Status)

@@ -25,23 +25,10 @@ MEANINGS = {
     FORBIDDEN: 'The signature is missing or invalid, or its role does not allow the request',
     NEEDS_UPGRADE: "A member's release or settings lack a feature that the request needs",
     LIMIT_REACHED: 'The team has as many open tasks as its file allows',
-    REFUSED: 'The cause is not known: the refusal is old, or the leader has release 0.5 or older',
+    REFUSED: 'The cause is not known, because the refusal was recorded without a code',
 }
-_BEFORE_CODES = {
-    'request_id: ': ID_REUSED,
-    'revision: ': REVISION_CHANGED,
-    'there is no task': NOT_FOUND,
-    'there is no schedule': NOT_FOUND,
-    'there is no saved job': NOT_FOUND,
-    'there is no roll-out': NOT_FOUND,
-    'there is no request for help': NOT_FOUND,
-}
-"""How reasons began up to release 0.5, whose leaders and stored answers have no codes."""
 
 
 def code_of(response: Response) -> str:
-    """Return the code of an answer from any release; empty for an acceptance."""
-    if response.accepted or response.code:
-        return response.code
-    known = (code for start, code in _BEFORE_CODES.items() if response.reason.startswith(start))
-    return next(known, REFUSED)
+    """Return the code of an answer; empty for an acceptance."""
+    return response.code or ('' if response.accepted else REFUSED)

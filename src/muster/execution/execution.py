@@ -63,7 +63,6 @@ class Execution:
         skill: Skill,
         authority: Authority,
         limits: Limits,
-        places: Mapping[str, Pose2D] | None = None,  # unused; programs of 0.3.0 pass it
     ) -> None:
         self.task_id = task_id
         self.attempt = attempt

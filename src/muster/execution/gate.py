@@ -164,7 +164,3 @@ class ZoneGuard:
         if self._stands.update(here, now, not (holds_zone and view.is_led)) > YIELDS_AFTER_S:
             self._yields_until = now + YIELDS_S
         return now < self._yields_until
-
-
-Gate = ZoneGuard
-"""The name up to release 0.6.0."""

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
-from typing import TypeVar
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -100,10 +99,6 @@ EXTRA_S = 120.0
 """What a run may last beyond its time, for tasks to end: with the faults over, they must."""
 CROWDED_EXTRA_S = 480.0
 """The same among shelves, where an attempt may wait 75 s for its goal."""
-
-
-Disturbance = TypeVar('Disturbance')
-"""Kept because earlier releases exported it."""
 
 
 class TeamRun(SimulatedRun):

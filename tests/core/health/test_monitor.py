@@ -12,7 +12,7 @@ import numpy as np
 import pytest
 
 from muster.core.health.fault_tree import FaultTree, Mode, Provision
-from muster.core.health.faults import Fault, Gate, Limit, Silence
+from muster.core.health.faults import Combination, Fault, Limit, Silence
 from muster.core.health.handicaps import Handicap, Handicaps
 from muster.core.health.monitor import STALE_S, Condition, Health
 from muster.core.types import ConfigurationError
@@ -128,7 +128,7 @@ def test_a_number_that_is_none_is_not_believed() -> None:
 
 @pytest.mark.parametrize(('least', 'mode'), [(1, Mode.LIMP), (2, Mode.NOMINAL)])
 def test_gates_count_what_is_beneath_them(least: int, mode: Mode) -> None:
-    one = health(Gate(('hot', 'empty'), least), hot=HOT, empty=EMPTY)
+    one = health(Combination(('hot', 'empty'), least), hot=HOT, empty=EMPTY)
     condition = told(one, 'battery', {1.0: 0.05})
     assert condition.mode is mode
     assert condition.findings['fault'].words == f'1 of 2 are there, and {least} are enough'
@@ -157,9 +157,17 @@ def test_of_several_modes_the_worst_counts_and_all_that_they_take() -> None:
     ('faults', 'when', 'words'),
     [
         ({'hot': HOT}, 'hit', "modes[0].when: there is no fault 'hit'; known: hot"),
-        ({'a': Gate(('b',), 1)}, 'a', "faults.a: there is no fault 'b'"),
-        ({'a': Gate(('hot',), 2), 'hot': HOT}, 'a', 'faults.a: at_least is 2, but it is about 1'),
-        ({'a': Gate(('b',), 1), 'b': Gate(('a',), 1)}, 'a', 'faults: they depend on themselves: '),
+        ({'a': Combination(('b',), 1)}, 'a', "faults.a: there is no fault 'b'"),
+        (
+            {'a': Combination(('hot',), 2), 'hot': HOT},
+            'a',
+            'faults.a: at_least is 2, but it is about 1',
+        ),
+        (
+            {'a': Combination(('b',), 1), 'b': Combination(('a',), 1)},
+            'a',
+            'faults: they depend on themselves: ',
+        ),
     ],
 )
 def test_a_tree_that_makes_no_sense_is_refused(

@@ -27,7 +27,8 @@ def obey(team, seconds, phase=Phase.PASSED):
     """Every robot that runs does as it is ordered."""
     for _ in range(int(2 * seconds)):
         for name, robot in team.robots.items():
-            for order in robot.machine.model_orders if robot.coordinator is not None else ():
+            service = robot.coordinator and robot.machine.services.by_name['rollout']
+            for order in service.orders if service else ():
                 runs = order.candidate if order.mode == 'act' else order.stable
                 status = LadderStatus(
                     ladder='walk',

@@ -38,7 +38,6 @@ class Inquiry:
         self._ask_at: dict[str, float] = {}
         self._answers: list[ExplainTask.Response] = []
         self._answered_at = 0.0
-        self._unmarked: set[str] = set()
 
     @property
     def robots(self) -> tuple[str, ...]:
@@ -79,15 +78,10 @@ class Inquiry:
             now = time.monotonic()
             if now >= self._ask_at.get(name, now) and client.service_is_ready():
                 self._ask_at[name] = now + REPEAT_S
-                mark = '' if name in self._unmarked else MARK
-                future = client.call_async(ExplainTask.Request(task_id=mark + self._task_id))
-                future.add_done_callback(partial(self._take, name, mark))
+                future = client.call_async(ExplainTask.Request(task_id=MARK + self._task_id))
+                future.add_done_callback(partial(self._take, name))
 
-    def _take(self, name: str, mark: str, future: Any) -> None:
-        if mark and not future.result().found:  # release 0.3.0 takes the mark for part of the id
-            self._unmarked.add(name)
-            self._ask_at[name] = 0.0
-            return
+    def _take(self, name: str, future: Any) -> None:
         self._ask_at[name] = math.inf
         self._answered_at = self._answered_at or time.monotonic()
         self._answers.append(future.result())

@@ -375,16 +375,10 @@ class TeamObserver:
             listener(record)
 
     def _hear_response(self, message: ros.TaskResponse) -> None:
-        if message.accepted or not self._sends_codes(message.answered_by):
+        if message.accepted:  # A refusal also comes on its own topic, with its code.
             for listener in self._on_response:
                 listener(response_from_msg(message), message.answered_by)
 
     def _hear_refusal(self, message: ros.RequestRefusal) -> None:
         for listener in self._on_response:
             listener(refusal_from_msg(message), message.answered_by)
-
-    def _sends_codes(self, robot: RobotId) -> bool:
-        """Its refusals come on their own topic too. If one is lost, the request is repeated."""
-        topic = names.of_team(self._node, names.TEAM_REFUSALS)
-        publishers = self._node.get_publishers_info_by_topic(topic)
-        return any(one.node_namespace.endswith(f'/{robot}') for one in publishers)

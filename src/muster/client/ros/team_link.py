@@ -233,10 +233,7 @@ class TeamLink(Link):
         subscription = node.create_subscription(String, topic, heard.append, qos.STATE)
         try:
             if not (yield from until(lambda: bool(heard), FIND_S)):
-                raise NoTeamError(
-                    f'{team.leader} has not published its site within {FIND_S:g} s; that needs '
-                    'release 0.3 or later'
-                )
+                raise NoTeamError(f'{team.leader} has not published its site within {FIND_S:g} s')
             if history is not None:  # the leader may be about to switch
                 wanted = history.current.file.sha256
                 yield from until(lambda: f'"sha256":"{wanted}"' in heard[-1].data, LATCHED_S)

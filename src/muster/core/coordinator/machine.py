@@ -64,7 +64,6 @@ from muster.core.coordinator.peers.terms import terms_of
 from muster.core.coordinator.planning.file_check import FileCheck
 from muster.core.coordinator.planning.rerouting import Rerouting
 from muster.core.coordinator.planning.site_alerts import SiteAlerts
-from muster.core.coordinator.released_accessors import ReleasedAccessors
 from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
@@ -101,7 +100,7 @@ TICK_S = 0.25
 """[s] between ticks at most: failure detection and alerts have no timers of their own."""
 
 
-class Coordinator(ReleasedAccessors):
+class Coordinator:
     """The machine of one robot, from the start of its process to its end.
 
     Parameters

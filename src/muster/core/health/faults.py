@@ -50,5 +50,3 @@ class Combination:
 
 
 Fault: TypeAlias = Limit | Silence | Combination
-Gate = Combination
-"""The name up to release 0.6.0."""

@@ -342,8 +342,6 @@ class Host:
         """The long computations that the driver is to do for those services."""
         return [work for one in self.services for work in one.work_due(self.time.now)]
 
-    training_due = work_due  # Its name in earlier releases.
-
     @property
     def is_about_to_plan(self) -> bool:
         """The robot leads a group that has work to award, or whose members have all joined."""

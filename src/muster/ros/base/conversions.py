@@ -67,8 +67,6 @@ from muster.ros.base.spec_extras import (
 from muster.ros.base.wait_extras import MARK, pack_waits, unpack_waits
 
 _U8, _U32, _U64 = 0xFF, 0xFFFF_FFFF, 0xFFFF_FFFF_FFFF_FFFF
-_TAGGED = 32
-"""`TaskRequest.TAGGED`, which a muster_msgs that was built for release 0.3 lacks."""
 _BY_CONSTANT = {
     getattr(ros.TaskRequest, row.ros.constant): row
     for row in reversed([*OPERATIONS.values()])
@@ -105,8 +103,8 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
 def _request_from_msg(message: ros.TaskRequest) -> Request:
     extras = split_extras(message.spec.parameters)[1]
     fields: dict[str, Any] = {'request_id': message.request_id}
-    if message.operation in (_TAGGED, ros.TaskRequest.APPLY_SITE):
-        kind: Any = Request if message.operation == _TAGGED else ApplySite
+    if message.operation in (ros.TaskRequest.TAGGED, ros.TaskRequest.APPLY_SITE):
+        kind: Any = Request if message.operation == ros.TaskRequest.TAGGED else ApplySite
         try:
             whole: Request = msgspec.convert(_field(message, 'task_id', dict) | fields, kind)
         except UNREADABLE as error:
@@ -158,7 +156,7 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
     if isinstance(request, Confirm) and request != Confirm(request.request_id, request.task_id):
         form = None  # The constant's form has no fields for the step and its outcome.
     message = ros.TaskRequest(request_id=text_to_msg(request.request_id))
-    message.operation = getattr(ros.TaskRequest, form.constant) if form else _TAGGED
+    message.operation = getattr(ros.TaskRequest, form.constant) if form else ros.TaskRequest.TAGGED
     if form is None or isinstance(request, ApplySite):
         message.task_id = json.dumps(msgspec.to_builtins(request))
         return message

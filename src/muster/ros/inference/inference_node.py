@@ -261,7 +261,7 @@ class InferenceNode(BaseLifecycleNode):
         desk = self._desks.get(ladder)
         if desk is None:
             if self._colleagues and not request.asked_by:
-                return await self._answer_elsewhere(request, is_untyped)
+                return await self._answer_elsewhere(request)
             known = ', '.join(sorted(self._desks))
             response.reason = f'no ladder {request.ladder!r} here; there is: {known}'
             return response
@@ -284,7 +284,7 @@ class InferenceNode(BaseLifecycleNode):
             if exchange is not None and not (request.asked_by or file.state or feed):
                 exchange.note_rung(robot, desk.rank)
                 within_s = request.within_s or file.deadline_s
-                robot, response = await exchange.answer(request, within_s, is_untyped)
+                robot, response = await exchange.answer(request, within_s)
                 if served is not None and response.outputs:  # Older releases tell it only so.
                     served.note_rung(robot, response.rung, None)
                 response.speed_factor = response.speed_factor if file.limits_speed else 1.0
@@ -297,9 +297,7 @@ class InferenceNode(BaseLifecycleNode):
             served.note(robot, response, asked_at)
         return response
 
-    async def _answer_elsewhere(
-        self, request: InferTensors.Request, is_untyped: bool
-    ) -> InferTensors.Response:
+    async def _answer_elsewhere(self, request: InferTensors.Request) -> InferTensors.Response:
         """By a ladder that only colleagues may have."""
         request.ladder = request.ladder.partition('#')[0]  # shared ladders keep no state
         exchange = self._exchanges.get(request.ladder)
@@ -309,7 +307,7 @@ class InferenceNode(BaseLifecycleNode):
                     reason=f'{MOST_LADDERS} ladders are asked for already'
                 )
             exchange = self._share(request.ladder, self._colleagues)
-        _, answer = await exchange.answer(request, request.within_s or ELSEWHERE_S, is_untyped)
+        _, answer = await exchange.answer(request, request.within_s or ELSEWHERE_S)
         if answer.is_safe and not answer.reason.startswith(BAD_INPUT):
             others = ', '.join(self._colleagues)
             answer.reason = f'no ladder {request.ladder!r} here, and no answer from {others}'

@@ -4,8 +4,7 @@
 """Has a robot's questions answered by whichever robot of some is likely to be in time.
 
 Who is asked, and what is done about slow answers, is decided by `muster.models.selection.sharing`.
-Robots are asked by `infer_tensors`; the one that asks may be among them. A robot of release 0.1.0
-has only `infer`, and gets the requests that came by that service, which lose nothing on the way.
+Robots are asked by `infer_tensors`; the one that asks may be among them.
 """
 
 from __future__ import annotations
@@ -17,7 +16,7 @@ from functools import partial
 from typing import Any
 
 from muster_msgs.msg import NamedTensor
-from muster_msgs.srv import Infer, InferTensors
+from muster_msgs.srv import InferTensors
 from rclpy.client import Client
 from rclpy.node import Node
 from rclpy.task import Future
@@ -31,7 +30,6 @@ from muster.ros.base import names, qos
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import WakeTimer
 from muster.ros.faults.simulated_radio import SimulatedRadio
-from muster.ros.inference.tensors import as_float32, with_types
 
 OnAnswer = Callable[[RobotId, InferTensors.Response], None]
 """Told who has answered, which is empty for nobody, and the answer."""
@@ -71,18 +69,9 @@ class ModelExchange:
             )
             for one in robots
         }
-        self._untyped_clients: dict[RobotId, Client[Infer.Request, Infer.Response]] = {
-            one: node.create_client(
-                Infer, names.of_team(node, f'/{one}/{names.INFER}'), qos_profile=qos.REQUESTS
-            )
-            for one in self._clients
-            if one != robot
-        }
         self._caller = Caller(self._clients, terms)
         self._requests: dict[int, InferTensors.Request] = {}
         """Of this robot, by number, while they are open."""
-        self._untyped: set[int] = set()
-        """Those of them that `infer` can carry."""
         self._settled: dict[int, OnAnswer] = {}
         self._answers: dict[int, InferTensors.Response] = {}
         self._pending: dict[tuple[int, RobotId], tuple[Client[Any, Any], Future[Any]] | None] = {}
@@ -96,8 +85,6 @@ class ModelExchange:
             settled('', InferTensors.Response(is_safe=True, rung=SAFE))
         for client in self._clients.values():
             self._node.destroy_client(client)
-        for untyped in self._untyped_clients.values():
-            self._node.destroy_client(untyped)
 
     def note_rung(self, robot: RobotId, rank: int) -> None:
         """A robot serves by the rung at this place in the ladder."""
@@ -113,23 +100,19 @@ class ModelExchange:
         within_s: float,
         on_answer: OnAnswer,
         better_than: int | None = None,
-        is_untyped: bool = False,
     ) -> None:
-        """Put a question of this robot; it gets the safe answer when nobody is in time.
-        `is_untyped`: its caller takes the outputs as float32, by position."""
+        """Put a question of this robot; it gets the safe answer when nobody is in time."""
         number, deeds = self._caller.put(within_s, steady_now(), better_than)
         self._settled[number] = on_answer
         self._requests[number] = request
-        if is_untyped and all(one.dtype == 'float32' for one in request.inputs):
-            self._untyped.add(number)
         self._perform(deeds)
 
     async def answer(
-        self, request: InferTensors.Request, within_s: float, is_untyped: bool = False
+        self, request: InferTensors.Request, within_s: float
     ) -> tuple[RobotId, InferTensors.Response]:
         """`ask`, and wait for what `on_answer` would be told."""
         settled: Future[tuple[RobotId, InferTensors.Response]] = Future()
-        self.ask(request, within_s, lambda *told: settled.set_result(told), None, is_untyped)
+        self.ask(request, within_s, lambda *told: settled.set_result(told))
         answer = await settled
         assert answer is not None
         return answer
@@ -147,7 +130,6 @@ class ModelExchange:
                 case Settled(number, robot):
                     self.answered_by[robot] += 1
                     del self._requests[number]
-                    self._untyped.discard(number)
                     nobody = InferTensors.Response(is_safe=True, rung=SAFE, reason=NOBODY)
                     self._settled.pop(number)(robot, self._answers.pop(number, nobody))
         due_at = self._caller.due_at
@@ -156,8 +138,6 @@ class ModelExchange:
     def _put(self, number: int, robot: RobotId, within_s: float) -> None:
         client: Client[Any, Any] = self._clients[robot]
         request = self._requests[number]
-        if number in self._untyped and not client.service_is_ready():
-            client = self._untyped_clients.get(robot, client)
         if not client.service_is_ready():
             self._perform(self._caller.hear(number, robot, None, steady_now()))
             return
@@ -171,7 +151,7 @@ class ModelExchange:
         self, robot: RobotId, client: Client[Any, Any], request: InferTensors.Request
     ) -> None:
         if (request.number, robot) in self._pending:
-            future = _call(client, request)
+            future = client.call_async(request)
             self._pending[request.number, robot] = client, future
             future.add_done_callback(partial(self._receive, request.number, robot))
 
@@ -187,8 +167,6 @@ class ModelExchange:
 
     def _receive(self, number: int, robot: RobotId, future: Future[Any]) -> None:
         if (response := future.result()) is not None:
-            if isinstance(response, Infer.Response):
-                response = _typed(response)
             hear = partial(self._hear, number, robot, response)
             self._radio.carry(robot, _size(response.outputs), hear)
 
@@ -206,20 +184,7 @@ class ModelExchange:
 
 def _say(client: Client[Any, Any], word: InferTensors.Request) -> None:
     if client.service_is_ready():
-        _call(client, word)
-
-
-def _call(client: Client[Any, Any], request: InferTensors.Request) -> Future[Any]:
-    if client.srv_type is Infer:
-        return client.call_async(as_float32(request, Infer.Request(), 'inputs'))
-    return client.call_async(request)
-
-
-def _typed(response: Infer.Response) -> InferTensors.Response:
-    try:
-        return with_types(response, InferTensors.Response(), 'outputs')
-    except ValueError as error:
-        return InferTensors.Response(is_safe=True, reason=f'malformed outputs: {error}')
+        client.call_async(word)
 
 
 def _size(tensors: Iterable[NamedTensor]) -> int:

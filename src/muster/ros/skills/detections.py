@@ -5,13 +5,11 @@
 `muster.execution.senses.detections`.
 
 A camera ladder is known by the name in its readings. Whatever else comes on `neighbours` is a
-driver's, in any frame. Only an inference node of release 0.6.0 or before sends no readings. While
-such a node lets the robot walk, messages in `base_footprint` are its own.
+driver's, in any frame.
 """
 
 from __future__ import annotations
 
-import dataclasses
 import math
 from collections.abc import Callable, Collection, Iterator
 from functools import partial
@@ -24,13 +22,12 @@ from rclpy.node import Node
 from rclpy.publisher import Publisher
 from rclpy.subscription import Subscription
 
-from muster.core.people_reading import PeopleReading
 from muster.core.types import LEVEL_MARK, Pose2D
 from muster.execution.senses.detections import CAMERA_GRACE_S as CAMERA_GRACE_S
 from muster.execution.senses.detections import Detections
 from muster.execution.senses.inputs import Setup
 from muster.execution.senses.odometry import OdometryTrack
-from muster.execution.skills import CAMERA, HELD
+from muster.execution.skills import HELD
 from muster.ros.base import names, qos
 from muster.ros.base.people_readings import is_copy, reading_from_msg
 from muster.ros.base.stamps import node_time, seconds, with_send_time, with_sender
@@ -59,8 +56,6 @@ class DetectorTopics(Detections):
         self._sightings: Publisher | None = None
         self._people_input: Subscription | None = None
         self._readings: Subscription | None = None
-        self._has_readings, self._older_ladder = False, ''
-        self._has_older_results = False
         self._subscribe_bodies(names.NEIGHBOURS)
         self._subscribe(SensedObjects, names.OBJECTS, self._on_objects)
 
@@ -90,25 +85,7 @@ class DetectorTopics(Detections):
             place = self._guard(self._place_sightings)
             node.create_subscription(SensedObjects, names.CAMERA_SIGHTINGS, place, qos.SENSORS)
 
-    def note_result(self, ladder: str) -> None:
-        """The only ladder that finds people has a result, as its speed limit shows."""
-        self._older_ladder = '' if self._has_readings else ladder
-
-    def hear_camera(self, reading: PeopleReading, stamp_s: float, sent_s: float = 0.0) -> None:
-        named = dataclasses.replace(reading, source=reading.source or self._older_ladder)
-        self._has_older_results = not reading.source
-        super().hear_camera(named, stamp_s, sent_s)
-
-    def doubts(self) -> Iterator[str]:
-        yield from super().doubts()
-        if self._has_older_results:
-            yield (
-                f'{self._older_ladder} runs in an inference node of release 0.6.0 or before, '
-                'which does not notice a frozen, black or steadily late picture: upgrade it'
-            )
-
     def _on_reading(self, message: ReadingMessage, sent_s: float) -> None:
-        self._has_readings, self._older_ladder = True, ''
         self.hear_camera(reading_from_msg(message), seconds(message.stamp), sent_s)
 
     def expect_people(self, tells_people: bool, keeps_separation: bool) -> None:
@@ -134,17 +111,16 @@ class DetectorTopics(Detections):
         is_like_camera = topic == names.NEIGHBOURS and frame == FLOOR_FRAME
         if is_like_camera and self.has_camera and is_copy(message):
             return
-        source = CAMERA if is_like_camera and self._older_ladder else topic
         is_of_body = bool(frame) and frame in (FLOOR_FRAME, self.base_frame)
         is_relative = is_of_body and self._odometry.was_heard
         place = pose_from_msg if is_relative else partial(self._in_map, frame)
         poses = [pose for pose in map(place, given) if pose is not None]
         if len(poses) < len(given):
-            self.hear_invalid(source, poses, is_relative)
+            self.hear_invalid(topic, poses, is_relative)
             return
         content = [(one.position.x, one.position.y, one.orientation.z) for one in given]
         stamp_s = seconds(message.header.stamp)
-        self.hear_bodies(source, poses, stamp_s, sent_s, is_relative, content, sender)
+        self.hear_bodies(topic, poses, stamp_s, sent_s, is_relative, content, sender)
 
     def _in_map(self, frame: str, pose: Any) -> Pose2D | None:
         try:

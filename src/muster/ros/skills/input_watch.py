@@ -6,26 +6,21 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable
-from functools import partial
 from pathlib import Path
 
 from diagnostic_msgs.msg import DiagnosticStatus
-from muster_msgs.msg import BodyLimits
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
-from muster.core.floor.people import PeopleConfig
 from muster.core.types import ConfigurationError
 from muster.execution.senses.alerts import REMEDIES as REMEDIES
 from muster.execution.senses.alerts import InputAlerts
-from muster.execution.senses.inputs import INFERENCE
 from muster.models.serving.ladder_file import LadderFile
 from muster.ros.base import names, qos
 from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.skills.body import Body
 from muster.ros.skills.range_sensors import RangeSensors
 from muster.runtime.files.share import find_config
-from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import read_yaml
 
 STATES = (names.IS_FALLEN, names.IS_HOLDING, names.IS_SITTING, names.LEVEL, names.POSE_ESTIMATE)
@@ -45,15 +40,6 @@ class InputWatch:
         self._node = node
         node.create_subscription(DiagnosticStatus, names.LADDERS, self._on_ladder, qos.SENSORS)
 
-    @property
-    def flaw(self) -> str:
-        """Why the robot cannot know its safe speed; empty if it can. For programs of 0.6.0."""
-        return self._body.setting_problem
-
-    def expect_people(self, people: PeopleConfig | None, world: World) -> None:
-        """Say whether a source of people is needed, for a program that has no body controller."""
-        self._body.expect_people(people, world)
-
     def _on_ladder(self, status: DiagnosticStatus) -> None:
         self._ladders[status.name] = {one.key: one.value for one in status.values}
 
@@ -67,7 +53,6 @@ class InputWatch:
 
     def expect_ladders(self, ladders: Iterable[str], folder: Path) -> None:
         """Impose the safe speed of each of these ladder files whenever its node is silent."""
-        guards: list[LadderFile] = []
         for name in ladders:
             try:
                 file = read_yaml(find_config(name, 'ladders', folder), LadderFile)
@@ -82,16 +67,6 @@ class InputWatch:
                 continue
             finds = bool(camera.neighbours), camera.sightings
             self._body.expect_ladder(file.ladder, safe, file.max_age_s, *finds)
-            if camera.neighbours:
-                guards.append(file)
-        if len(guards) == 1:
-            hear = partial(self._on_limits, guards[0])
-            self._node.create_subscription(BodyLimits, names.LIMITS, hear, qos.SENSORS)
-
-    def _on_limits(self, file: LadderFile, limits: BodyLimits) -> None:
-        is_own = limits.source == INFERENCE + file.ladder
-        if is_own and limits.speed_factor > file.safe_speed_factor + 1e-6:
-            self._body.detections.note_result(file.ladder)
 
     def look(self, waits_unseeing: bool) -> None:
         """Raise and clear the alerts. Call it once a second.

@@ -181,7 +181,3 @@ class SkillHost:
         self._gripper.forget()
         self._seat.forget()
         self._event_log.tell(started)
-
-
-Workplace = SkillHost
-"""The name in release 0.2.0."""

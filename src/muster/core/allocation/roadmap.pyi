@@ -1,4 +1,0 @@
-# Copyright 2026 The muster maintainers
-# SPDX-License-Identifier: Apache-2.0
-
-from muster.core.site.roadmap import *  # noqa: F403

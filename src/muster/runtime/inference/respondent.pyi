@@ -1,1 +1,0 @@
-from muster.models.serving.respondent import *  # noqa: F403

@@ -1,1 +1,0 @@
-from muster.execution.piloted import *  # noqa: F403

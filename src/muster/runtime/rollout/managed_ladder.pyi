@@ -1,1 +1,0 @@
-from muster.models.rollout.managed_ladder import *  # noqa: F403

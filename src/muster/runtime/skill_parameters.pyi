@@ -1,1 +1,0 @@
-from muster.execution.skill_parameters import *  # noqa: F403

@@ -1,1 +1,0 @@
-from muster.execution.skills import *  # noqa: F403

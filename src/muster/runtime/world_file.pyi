@@ -1,4 +1,0 @@
-# Copyright 2026 The muster maintainers
-# SPDX-License-Identifier: Apache-2.0
-
-from muster.runtime.files.world_file import *  # noqa: F403
