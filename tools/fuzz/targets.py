@@ -59,7 +59,7 @@ from muster.dashboard.recording.channel import Channel
 from muster.dashboard.recording.folder import said_in
 from muster.dashboard.recording.mcap_file import McapFile, Said
 from muster.dashboard.web.answers import RefusalError, understood
-from muster.dashboard.web.desk import Estop, SignIn
+from muster.dashboard.web.desk import SignIn
 from muster.invariants.record import Record, encode_line, read_history
 from muster.models.serving.ladder_file import read_ladder
 from muster.open_rmf.errors import RequestError
@@ -187,7 +187,7 @@ def segments() -> Iterable[bytes]:
 
 def page_request(data: bytes) -> None:
     """Whatever address it is sent to."""
-    for kind in (Request, SignIn, Estop, Failure):
+    for kind in (Request, SignIn, Failure):
         try:
             wanted = understood(data, kind)
         except RefusalError:
@@ -355,7 +355,7 @@ TARGETS = (
         MSGPACK,
     ),
     Target('log_segment', segment, (), segments),
-    Target('page_request', page_request, (), written(Request, SignIn, Estop, Failure), JSON),
+    Target('page_request', page_request, (), written(Request, SignIn, Failure), JSON),
     Target('rmf_request', rmf_request, (RequestError,), rmf_requests, JSON),
     Target('vehicle_message', vehicle_message, (), vehicle_messages, JSON),
     Target('diagnostics', heard, (), diagnostics, JSON),
