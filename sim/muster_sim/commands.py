@@ -160,7 +160,8 @@ def roadmap(file: Path, output: Path | None) -> None:
     """Derive a roadmap from the free space between the walls and boxes of FILE.
 
     The world's places are kept, and waypoints are added where places cannot be joined directly.
-    Existing lanes and zones are replaced.
+    Existing lanes are replaced. If that would undo a rule, such as a speed limit or a zone, the
+    command names it and writes nothing.
     """
     from muster.runtime.files.world_file import read_world
 

@@ -36,6 +36,12 @@ def from_20_s_on(seconds):
     return {'cron': '17 0 * * *', 'duration_s': seconds}
 
 
+@pytest.fixture
+def no_notice(monkeypatch):
+    """Areas begin without a clearing time, as one does that an operator adds."""
+    monkeypatch.setattr('muster.runtime.rulebook.clearing_times', lambda *_: {})
+
+
 def team(folder, world, starts, equipment=(), squads=1):
     """A team with only odometry, whose bodies the referee watches."""
     robots = [
@@ -101,6 +107,7 @@ def test_the_free_part_of_a_lane_stays_in_use(tmp_path):
     site.until(lambda: site.ended() == 1, 30)
 
 
+@pytest.mark.usefixtures('no_notice')
 def test_robots_leave_an_area_that_begins_around_them_and_the_work_there_waits(tmp_path):
     world = hall(5, 2) | keep_out(box(4, 1, 2.2), **from_20_s_on(50))
     site = team(tmp_path, world, [(3, 0), (4.5, 2.2), (8, 0)])
@@ -139,6 +146,7 @@ def test_a_robot_between_an_area_and_a_wall_finds_its_way_out(tmp_path):
     site.until_all_done(20)
 
 
+@pytest.mark.usefixtures('no_notice')
 def test_a_robot_turns_back_when_an_area_begins_on_the_floor_that_it_holds(tmp_path):
     site = team(tmp_path, ladder(2, **keep_out(box(5, 1, 0.5), **from_20_s_on(600))), [(1, 1)])
     wait(site, 16.0)

@@ -98,14 +98,14 @@ def text_of(file: os.PathLike[str]) -> str:
 
 def world_of(text: str, name: str = DEFAULT_NAME) -> World:
     """Read the text of a world file; ConfigurationError lists every mistake in it."""
-    from muster.runtime.files.world_file import read_world
+    from muster.runtime.files.world_file import read_stored_world
 
     with tempfile.TemporaryDirectory() as folder, warnings.catch_warnings():
         warnings.simplefilter('ignore', InputWarning)
         path = Path(folder, DEFAULT_NAME)
         path.write_bytes(text.encode(errors='replace'))
         try:
-            return read_world(path)
+            return read_stored_world(path)
         except ConfigurationError as error:
             message = str(error).replace(str(path), path.name).replace(path.name, name)
             raise ConfigurationError(message) from None

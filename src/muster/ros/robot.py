@@ -50,9 +50,9 @@ from muster.runtime.crash_mark import CrashMark
 from muster.runtime.cron import Calendar
 from muster.runtime.data_folder import resolve_data
 from muster.runtime.files.health_file import misspelt, read_health
+from muster.runtime.files.local_time import site_file
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import Team, read_team
-from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.paths import user_path
 from muster.runtime.processes.dds_profile import (
     address_watch,
@@ -67,6 +67,7 @@ from muster.runtime.processes.stop_signals import set_on_stop_signals
 from muster.runtime.squad_checks import squad_weaknesses
 from muster.runtime.stop_file import StopFile
 from muster.runtime.stray_data import take_strays
+from muster.sites.place_kinds import require_known_kinds
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -106,7 +107,8 @@ class Robot:
         kept = {kind: one for kind, one in team_model.skills.items() if kind not in without_skills}
         team_model = team_model.model_copy(update={'skills': kept})
         world_file = find_config(team_model.world, 'worlds', beside=team_file.parent)
-        own_site = world_file.name, decode(read_bytes(world_file), world_file.name).encode()
+        require_known_kinds(world, world_file.name)
+        own_site = site_file(world_file)
         config = coordinator_config(team_model, world, robot, contacts)
         dates = Calendar(self._simulated_now)
         config = dataclasses.replace(

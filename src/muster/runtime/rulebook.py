@@ -8,6 +8,7 @@ from __future__ import annotations
 import cmath
 import math
 from collections import defaultdict
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -17,7 +18,8 @@ from muster.core.floor.lane_floor import lane_floor
 from muster.core.radio import CROSSING_SPEED
 from muster.core.site.local_rules import Rule, Rulebook
 from muster.core.site.regions import Region
-from muster.core.site.rules import Lane, lane
+from muster.core.site.rules import Lane, SiteRules, lane
+from muster.runtime.clearing import clearing_times
 from muster.runtime.narrow_passages import Clearance, narrow_rule
 
 CABIN_SHARE = 0.7
@@ -26,9 +28,9 @@ BOARDING_S = 60.0
 """[s] for entering a lift without radio, being localised on the new level, and leaving."""
 
 
-def rulebook_of(world: Any, clearance: Clearance) -> Rulebook:
+def rulebook_of(world: Any, site: SiteRules, clearance: Clearance) -> Rulebook:
     """The areas and restrictions of a `World`, with the floor that each covers."""
-    areas = (
+    areas = [
         Rule(
             name,
             {world.level_of(area.level): Region([[complex(*at) for at in area.polygon]])},
@@ -37,7 +39,9 @@ def rulebook_of(world: Any, clearance: Clearance) -> Rulebook:
             silence_s=area.max_silence_s or 0.0,
         )
         for name, area in world.areas.items()
-    )
+    ]
+    clearing_s = clearing_times(world, site, areas)
+    areas = [replace(one, clearing_s=clearing_s.get(one.name, 0.0)) for one in areas]
     restrictions = (_restriction(world, name, clearance) for name in world.restrictions)
     lifts = (_without_radio(world, name) for name, one in world.lifts.items() if one.no_radio)
     return Rulebook([*areas, *lifts, *restrictions], partial(narrow_rule, world, clearance))

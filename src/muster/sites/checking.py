@@ -24,6 +24,8 @@ The findings, by their `rule` and severity:
 - `cut_off`: warning. An area or a restriction, or all of them together, leave no way to and from
   the places named.
 - `rule_over`: warning. An area will never be in force again.
+- `never_open`: warning. A timed keep-out area is never open for as long as robots need to cross.
+- `misspelt_kind`: error. The kind of a place resembles one that robots act on.
 - `restriction_short`: warning. A restricted lane is too short to have floor of its own, so only
   routes avoid it.
 - `no_radio`: warning. A start, home or dock lies in an area without radio, or a squad is too small

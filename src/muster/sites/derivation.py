@@ -30,6 +30,7 @@ from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import BODY_M, Array, Floor
 from muster.runtime.files.world_file import Door, Place, World
 from muster.sites.free_space import BLOCK, DOORWAY_M, FINE_M, LEAST_M, FreeSpace, Indices
+from muster.sites.lane_rules import require_rules_kept
 from muster.sites.site import listed
 
 SPACING_M = 2.6
@@ -70,15 +71,14 @@ class CutOffError(ConfigurationError):
 def derive_roadmap(world: World, left_out: list[str] | None = None) -> World:
     """The world with lanes between its places, and with waypoints spread over the free space.
 
-    Its lanes are replaced, along with the directions, limits and zones that refer to them. Of each
-    level, only the area that holds its places is covered, or else the largest area; the other
-    areas are reported in `left_out`.
+    Its lanes are replaced, and its rules are kept. Of each level, only the area that holds its
+    places is covered, or else the largest area; the other areas are reported in `left_out`.
 
     Raises
     ------
     ConfigurationError
-        a place has no room to stand, or is cut off from the others, or a restriction would lose
-        its lanes; the message names it.
+        a place has no room to stand, or is cut off from the others, or a rule would lose its
+        lanes; the message names it.
     """
     places = dict(world.places)
     free_names = (name for n in itertools.count(1) if (name := f'way_{n}') not in world.places)
@@ -95,25 +95,12 @@ def derive_roadmap(world: World, left_out: list[str] | None = None) -> World:
             places[names[node]] = Place(x=x, y=y, level=level)
         lanes += sorted((names[min(pair)], names[max(pair)]) for pair in graph.edges)
     joined = set(map(frozenset, lanes))
-    for name, restriction in world.restrictions.items():
-        if not joined.issuperset(map(frozenset, restriction.lanes)):
-            raise ConfigurationError(
-                f'restrictions.{name}: it names lanes that the new roadmap lacks; remove it, '
-                'derive the roadmap, and add it again with the new lanes'
-            )
-    return world.model_copy(
-        update={
-            'places': places,
-            'lanes': tuple(lanes),
-            'one_way': (),
-            'speed_limits': (),
-            'zones': {},
-            'doors': tuple(
-                door if frozenset(door.lane) in joined else _between_posts(world, door)
-                for door in world.doors
-            ),
-        }
+    doors = (x if frozenset(x.lane) in joined else _between_posts(world, x) for x in world.doors)
+    derived = world.model_copy(
+        update={'places': places, 'lanes': tuple(lanes), 'doors': tuple(doors)}
     )
+    require_rules_kept(world, derived)
+    return derived
 
 
 def _between_posts(world: World, door: Door) -> Door:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 import math
 import time
 from collections.abc import Iterator
@@ -18,6 +19,9 @@ from muster.runtime.files.world_file import WAYPOINT, World
 from muster.sites.connectivity import largest_component, left_by_rules, travel_graph
 from muster.sites.site import listed
 
+OCCURRENCES = 1500
+"""Of a schedule, which is more than a day's."""
+
 
 def rule_problems(world: World, body: FloorConfig) -> Iterator[tuple[str, str]]:
     """The name and the message of each warning about a world's rules."""
@@ -28,10 +32,27 @@ def rule_problems(world: World, body: FloorConfig) -> Iterator[tuple[str, str]]:
     over = [x for x in book.areas if x.period.at(now, next_cron) == (False, math.inf)]
     for rule in over:
         yield 'rule_over', f'areas.{rule.name}: it will never be in force again; remove it'
+    for rule in book.areas:
+        if rule.clearing_s and rule not in over and _is_never_open(rule, now):
+            message = (
+                f'areas.{rule.name}: robots need {rule.clearing_s:.0f} s to clear it, and it is '
+                'never open for that long, so none enters; shorten duration_s, or the area'
+            )
+            yield 'never_open', message
     for rule in book.restrictions:
         yield from _short_lanes(roadmap, rule)
     rules = [x for x in (*book.areas, *book.restrictions) if not x.speed and x not in over]
     yield from _cut_off(world, roadmap, rules, body)
+
+
+def _is_never_open(rule: Rule, now: float) -> bool:
+    """Judged by the next occurrences of its schedule."""
+    period = rule.period
+    begins = [next_cron(period.cron, period.time_zone, now)]
+    while len(begins) < OCCURRENCES and begins[-1] < math.inf:
+        begins.append(next_cron(period.cron, period.time_zone, begins[-1]))
+    longest_s = max((b - a for a, b in itertools.pairwise(begins)), default=math.inf)
+    return longest_s <= period.duration_s + rule.clearing_s
 
 
 def _short_lanes(roadmap: Roadmap, rule: Rule) -> Iterator[tuple[str, str]]:

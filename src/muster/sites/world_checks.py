@@ -19,6 +19,7 @@ from muster.runtime.files.floor import BODY_M, Floor, floor_of
 from muster.runtime.files.world_file import EVACUATION, PARKING, WAYPOINT, Point, World
 from muster.sites.clearance import ROUNDING_M, bottlenecks, narrow_opening
 from muster.sites.connectivity import largest_component, travel_graph
+from muster.sites.place_kinds import misspelt_kinds
 from muster.sites.rule_checks import rule_problems
 from muster.sites.site import listed
 from muster.sites.walkable import stacked
@@ -47,7 +48,9 @@ class Finding:
     file: str = ''
 
 
-PREVENT_RUN = frozenset((BAD_NUMBER, 'lane_blocked', 'narrow_opening', 'stacked_places'))
+PREVENT_RUN = frozenset(
+    (BAD_NUMBER, 'lane_blocked', 'misspelt_kind', 'narrow_opening', 'stacked_places')
+)
 """Rules whose errors would make a run misleading. Robots reject tasks at unreachable places by
 themselves, so those do not prevent a run."""
 
@@ -57,7 +60,7 @@ def check_world(world: World, body: FloorConfig = FloorConfig()) -> list[Finding
     if unusable := list(_numbers(world)):
         return unusable
     graph = travel_graph(world)
-    findings = []
+    findings = [Finding(Severity.ERROR, 'misspelt_kind', one) for one in misspelt_kinds(world)]
     for level in world.levels or ('',):
         floor = floor_of(world, level)
         findings += [*_places(world, floor), *_lanes(world, floor)]

@@ -51,6 +51,7 @@ from muster.scenarios.play.slow_heartbeats import fault_error, require_no_faults
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.battery import G1_BATTERY
 from muster.simulation.robot import SimulatedRobot
+from muster.sites.place_kinds import require_known_kinds
 
 File = str | os.PathLike[str]
 
@@ -407,8 +408,13 @@ def _read_stage(team: File | None, world: File | None, scenario: File | None) ->
     if scenario is not None:
         if team or world:
             raise ConfigurationError('a scenario names its own team and world: leave those out')
-        return read_scenario(find_config(os.fspath(scenario), 'scenarios'))
+        return _checked(read_scenario(find_config(os.fspath(scenario), 'scenarios')))
     file = find_config(os.fspath(team or 'trio'), 'teams')
     members, site = read_team(file, find_config(os.fspath(world), 'worlds') if world else None)
     empty = Scenario.model_construct(title='', team=str(file), time_limit_s=math.inf, tasks=())
-    return Stage(empty, file, members, file, site)
+    return _checked(Stage(empty, file, members, file, site))
+
+
+def _checked(stage: Stage) -> Stage:
+    require_known_kinds(stage.world, stage.team.world)
+    return stage

@@ -20,8 +20,10 @@ from muster.client.identity import new_request_id
 from muster.client.jobs.link import Job, Link
 from muster.client.jobs.runner import JobRunner
 from muster.client.sites import S_PER_MB, SiteChange, SiteEdit, SiteFile, SiteRecord, compare
+from muster.core.model_versions import ModelFile
 from muster.core.transfer.messages import describe_bytes
-from muster.core.types import ApplySite, RequestId, Response
+from muster.core.types import ApplySite, ConfigurationError, RequestId, Response
+from muster.runtime.files.local_time import with_local_zone
 from muster.runtime.files.text_file import decode
 
 ALL_S = 5.0
@@ -60,18 +62,17 @@ async def change_site(
     team: JobRunner[Any], edit: SiteEdit, request_id: RequestId, timeout: float
 ) -> SiteChange:
     """Check a world file, and apply it unless this is a dry run; RefusedError on a conflict."""
-    data = await team.compute(partial(edit.text.encode, errors='replace'))
-    file = (await team.compute(partial(describe_bytes, edit.name, data)))[0]
-    timeout += S_PER_MB * file.size / 1e6
     history = (await team.run(lambda link: link.controls())).sites
+    known = {one.file.sha256 for one in history.versions} if history is not None else set()
+    edit, file, data = await team.compute(partial(_as_stored, edit, known))
+    timeout += S_PER_MB * file.size / 1e6
     try:
         current = await team.run(lambda link: site_file(link, 0))
     except NotFoundError:  # no robot has the team's file any more, which this change may mend
         current = SiteFile(**asdict((await team.run(versions))[-1]), text=edit.text)
     former_names = history.former_names if history is not None else {}
-    is_known = history is not None and any(x.file.sha256 == file.sha256 for x in history.versions)
     change = await team.compute(
-        partial(compare, current, edit, former_names, is_known),
+        partial(compare, current, edit, former_names, file.sha256 in known),
         in_child=len(current.text) + len(edit.text) > LARGE_CHARACTERS,
     )
     if not change.conflicts:
@@ -88,6 +89,20 @@ async def change_site(
     if change.conflicts and not edit.dry_run:
         raise RefusedError('refused: ' + '\n'.join(change.conflicts))
     return change
+
+
+def _as_stored(edit: SiteEdit, known: set[str]) -> tuple[SiteEdit, ModelFile, bytes]:
+    """A new file gets this computer's time zone. An earlier version keeps its meaning."""
+    data = edit.text.encode(errors='replace')
+    file = describe_bytes(edit.name, data)[0]
+    try:
+        text = edit.text if file.sha256 in known else with_local_zone(edit.text)
+    except ConfigurationError as error:
+        raise RefusedError(f'refused: {edit.name}: {error}') from error
+    if text != edit.text:
+        data = text.encode(errors='replace')
+        edit, file = replace(edit, text=text), describe_bytes(edit.name, data)[0]
+    return edit, file, data
 
 
 async def _ask(

@@ -53,15 +53,18 @@ class Period:
     duration_s: float = 0.0
     time_zone: str = 'UTC'
 
-    def at(self, now: float, next_cron: NextCron) -> tuple[bool, float]:
-        """Whether it is in force, and a time before which that does not change."""
+    def at(self, now: float, next_cron: NextCron, early_s: float = 0.0) -> tuple[bool, float]:
+        """Whether it is in force, and a time before which that does not change. Each occurrence
+        of `cron` counts from `early_s` before it."""
         if now >= self.until:
             return False, math.inf
         if not self.cron:
             return True, self.until
         begins = next_cron(self.cron, self.time_zone, now - self.duration_s)
-        if begins > now:
-            return False, begins
+        if begins >= self.until:
+            return False, math.inf
+        if begins - early_s > now:
+            return False, begins - early_s
         return True, min(begins + self.duration_s, self.until)
 
 
@@ -83,6 +86,9 @@ class Rule:
     """The words for a rule that the world file does not name."""
     silence_s: float = 0.0
     """For which a robot may stay in a slow area that has no radio; 0 where there is radio."""
+    clearing_s: float = 0.0
+    """For which a keep-out area is in force before each occurrence of its schedule, so that a
+    robot at the planning speed has left by then."""
 
     @property
     def is_restriction(self) -> bool:
@@ -198,9 +204,12 @@ class Rulebook:
                 return rule
         return None
 
-    def areas_at(self, now: float, next_cron: NextCron) -> tuple[frozenset[str], float]:
-        """The areas in force at a team time, and a time before which they do not change."""
-        states = {rule.name: rule.period.at(now, next_cron) for rule in self.areas}
+    def areas_at(
+        self, now: float, next_cron: NextCron, pace: float = 1.0
+    ) -> tuple[frozenset[str], float]:
+        """The areas in force at a team time, and a time before which they do not change. `pace` is
+        the share of the planning speed at which the robot walks."""
+        states = {x.name: x.period.at(now, next_cron, x.clearing_s / pace) for x in self.areas}
         names = frozenset(name for name, (is_on, _) in states.items() if is_on)
         return names, min((until for _, until in states.values()), default=math.inf)
 

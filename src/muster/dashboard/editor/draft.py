@@ -20,7 +20,7 @@ from muster.dashboard.editor.findings import located
 from muster.dashboard.editor.rewriting import rewritten
 from muster.runtime.files.model_messages import mistakes_of
 from muster.runtime.files.text_file import InputWarning
-from muster.runtime.files.world_file import World, read_world
+from muster.runtime.files.world_file import World, read_stored_world
 from muster.runtime.files.yaml_document import dotted
 from muster.sites.checking import check_file
 from muster.sites.writing import world_text
@@ -69,7 +69,7 @@ def draft_of(text: str, edit: Edit | None = None) -> Draft:
 def _read(path: Path, text: str) -> World:
     path.write_bytes(text.encode())
     try:
-        return read_world(path)
+        return read_stored_world(path)
     except ConfigurationError as error:
         message = str(error).replace(f'{path}: ', '').replace(f'{path.name}: ', '')
         raise ConfigurationError(message) from None

@@ -58,6 +58,7 @@ from muster.core.types import (
 )
 from muster.runtime.faults.failures import INPUT_FAILURES, Failure, offences
 from muster.runtime.files.jobs.step_rules import StepRules
+from muster.runtime.files.local_time import site_file
 from muster.runtime.files.moments import UNIX_TIMES
 from muster.runtime.files.robots.battery_traits import (
     BatteryTraits,
@@ -67,7 +68,6 @@ from muster.runtime.files.robots.handling import Handling
 from muster.runtime.files.share import find_config
 from muster.runtime.files.site_entries import seconds_since_1970
 from muster.runtime.files.team_file import Amounts, Team, read_team
-from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Angle, Deadline, Time
@@ -490,8 +490,7 @@ class Stage:
 
     def site_file(self) -> tuple[str, bytes]:
         """The name and content of the world file, as robots keep it."""
-        path = find_config(self.team.world, 'worlds', beside=self.team_file.parent)
-        return path.name, decode(read_bytes(path), path.name).encode()
+        return site_file(find_config(self.team.world, 'worlds', beside=self.team_file.parent))
 
 
 def read_scenario(path: Path) -> Stage:

@@ -10,6 +10,8 @@ import os
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.text_file import decode, read_bytes
+from muster.runtime.files.yaml_document import parse_yaml
 from muster.runtime.paths import user_path
 
 
@@ -39,9 +41,17 @@ def is_file(path: Path) -> bool:
     return os.path.isfile(path)  # noqa: PTH113
 
 
+def _is_world(path: Path) -> bool:
+    try:
+        return 'places' in parse_yaml(decode(read_bytes(path), str(path))).value
+    except (ConfigurationError, TypeError):
+        return is_file(path)  # Its reader says what is wrong with it.
+
+
 def find_config(name: str, kind: str, beside: Path | None = None) -> Path:
     """The file meant by `name`: a path (absolute, or relative to `beside` or the working folder),
-    or the bare name of one that ships in `config/<kind>/`.
+    or the bare name of one that ships in `config/<kind>/`. A path never means a shipped file, and
+    a world beside the team file wins over a shipped one of the same name.
 
     Raises
     ------
@@ -52,7 +62,11 @@ def find_config(name: str, kind: str, beside: Path | None = None) -> Path:
     if beside is not None:
         candidates.insert(0, beside / name)
     shipped = share_folder() / 'config' / kind
-    candidates += [shipped / name, shipped / f'{name}.yaml']
+    if not Path(name).suffix and os.sep not in name:
+        # A team file often has the name of its world.
+        if kind == 'worlds' and beside is not None and _is_world(beside / f'{name}.yaml'):
+            candidates.append(beside / f'{name}.yaml')
+        candidates.append(shipped / f'{name}.yaml')
     for candidate in candidates:
         if is_file(candidate):
             return candidate.resolve()

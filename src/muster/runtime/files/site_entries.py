@@ -119,8 +119,8 @@ class Area(Strict):
     """When it begins, each time for `duration_s`."""
     duration_s: float | None = Field(default=None, gt=0, le=366 * 86400)
     """[s] Of each occurrence of `cron`."""
-    time_zone: str = 'UTC'
-    """Of `cron`: an IANA name."""
+    time_zone: str = ''
+    """Of `cron`: an IANA name. By default, [local time](docs/reference/rules.md#timed-areas)."""
     max_silence_s: float | None = Field(default=None, ge=30, le=3600)
     """[s] For which a robot may stay in an area without radio: 30 to 3600, and 180 unless
     given."""
@@ -149,8 +149,8 @@ class Area(Strict):
         if bool(self.cron) != (self.duration_s is not None):
             raise ValueError('a schedule needs both cron and duration_s: give the other, too')
         if self.cron:
-            next_cron(self.cron, self.time_zone, 0.0)
-        elif self.time_zone != 'UTC':
+            next_cron(self.cron, self.time_zone or 'UTC', 0.0)
+        elif self.time_zone not in ('', 'UTC'):
             raise ValueError('time_zone applies only to cron: remove it, and give until an offset')
         return self
 
@@ -176,7 +176,7 @@ class Area(Strict):
     def period(self) -> Period:
         """When it is in force."""
         until = seconds_since_1970(self.until)
-        return Period(until, self.cron, self.duration_s or 0.0, self.time_zone)
+        return Period(until, self.cron, self.duration_s or 0.0, self.time_zone or 'UTC')
 
     def is_in_force(self, now: float) -> bool:
         """Whether it applies at the present team time [s]."""

@@ -47,7 +47,7 @@ from muster.runtime.files.robots.model_file import read_model
 from muster.runtime.files.share import find_config
 from muster.runtime.files.text_file import warn
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
-from muster.runtime.files.world_file import World, read_world
+from muster.runtime.files.world_file import World, read_stored_world, read_world
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml, with_lines
 from muster.runtime.files.yaml_values import Angle
 
@@ -831,8 +831,8 @@ def with_models(team: Team, path: Path) -> Team:
 
 
 def read_world_of(team: Team, path: Path) -> World:
-    """Read another world file for a team; ConfigurationError lists every mistake."""
-    return _for_team(team, read_world(path), path, path.name)
+    """Read a stored version of a team's site; ConfigurationError lists every mistake."""
+    return _for_team(team, read_stored_world(path), path, path.name)
 
 
 def _for_team(team: Team, world: World, world_file: Path, name: str) -> World:

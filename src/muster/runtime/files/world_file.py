@@ -33,6 +33,7 @@ from muster.core.site.rules import LiftShaft, SiteRules
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.floor import floor_of
+from muster.runtime.files.local_time import UTC, local_zone
 from muster.runtime.files.site_entries import (
     Area,
     LayoutEdge,
@@ -46,7 +47,7 @@ from muster.runtime.files.site_entries import Box as Box
 from muster.runtime.files.site_entries import Point as Point
 from muster.runtime.files.site_entries import Wall as Wall
 from muster.runtime.files.site_validation import site_mistakes
-from muster.runtime.files.yaml_file import Strict, read_yaml
+from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Angle
 from muster.runtime.rulebook import rulebook_of
 
@@ -120,7 +121,8 @@ class Place(Strict):
     kind: str = WAYPOINT
     """`dock`: a charger for one robot. `parking`: where `--site` starts robots. `evacuation`:
     where robots go in an [evacuation](docs/reference/operations.md#evacuate-the-site). `seat`: a
-    stool for `sit_down`. Others, such as `waypoint`, `station` and `shelf`, are for display."""
+    stool for `sit_down`. Others, such as `waypoint`, `station` and `shelf`, are for display, and
+    must not resemble these."""
     level: str = ''
 
     @field_validator('kind')
@@ -355,8 +357,8 @@ class World(Strict):
 
     def roadmap(self) -> Roadmap:
         """A new router for this world, with all lanes open."""
-        local = rulebook_of(self, partial(_clearance, self))
-        rules = replace(self._rules(), local=local, delays=self._delays)
+        rules = replace(self._rules(), delays=self._delays)
+        rules = replace(rules, local=rulebook_of(self, rules, partial(_clearance, self)))
         return Roadmap(
             self._poses(), self.lanes, self.access_m, rules=rules, is_clear=self.is_clear
         )
@@ -433,6 +435,9 @@ class World(Strict):
         """Of the sections that keep a body from floor, whatever the order of their entries."""
         sections = {'walls', 'boxes', 'stairs', 'doors', 'areas', 'restrictions', 'maps'}
         given, digests = self.model_dump(include=sections, exclude_defaults=True), {}
+        for area in given.get('areas', {}).values():
+            if area.get('time_zone') == UTC:  # the same as none
+                del area['time_zone']
         for name in sorted(sections):
             section = given.get(name, ())
             entries = section.items() if isinstance(section, dict) else section
@@ -456,4 +461,17 @@ def _clearance(world: World, level: str, points: Points) -> Floats:
 
 def read_world(path: Path) -> World:
     """Read a world file; ConfigurationError lists every mistake in it."""
+    world = read_stored_world(path)
+    unzoned = {name: one for name, one in world.areas.items() if one.cron and not one.time_zone}
+    try:
+        if not unzoned or (zone := local_zone()) == UTC:
+            return world
+    except ConfigurationError as error:
+        raise file_error(path, [str(error)]) from error
+    local = {name: one.model_copy(update={'time_zone': zone}) for name, one in unzoned.items()}
+    return world.model_copy(update={'areas': world.areas | local})
+
+
+def read_stored_world(path: Path) -> World:
+    """Read a version of a team's site, which means the same on every computer."""
     return read_yaml(path, World)

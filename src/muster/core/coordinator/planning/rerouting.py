@@ -55,7 +55,7 @@ class Rerouting:
         """Call before anything is planned, and then regularly, with the team time [s]."""
         if not self.has_rules:
             return
-        self._in_force.follow(now)
+        self._in_force.follow(now, self._config.own_motion.speed * (report.speed_factor or 1.0))
         config, self._areas = self._config, self._in_force.names
         has = Roster(config, ledger).get(config.me, config.profile)
         capabilities = set(has.capabilities).difference(report.lost_capabilities)

@@ -20,6 +20,9 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotProfile, TaskSpec
 
+LEAST_PACE = 0.1
+"""Share of the planning speed. A robot that is slower still counts as standing."""
+
 
 def body_of(config: CoordinatorConfig) -> FloorConfig:
     """The bounds on the team's bodies; the defaults for bodies that take up no room."""
@@ -39,6 +42,7 @@ class AreasInForce:
         self._known: tuple[object, frozenset[str]] = None, frozenset()
         self._span = (math.inf, -math.inf)
         """[s] the dates between which exactly those are in force."""
+        self._pace = 1.0
 
     @property
     def names(self) -> frozenset[str]:
@@ -46,13 +50,16 @@ class AreasInForce:
         book = self._config.roadmap.rules.local
         return self._known[1] if book is self._known[0] else frozenset(x.name for x in book.areas)
 
-    def follow(self, now: float) -> None:
-        """Take the team time [s]."""
+    def follow(self, now: float, speed: float | None = None) -> None:
+        """Take the team time [s], and the speed [m/s] of the body if it has one of its own."""
         config, book = self._config, self._config.roadmap.rules.local
         date = config.date_at(now)
-        if book is not self._known[0] or not self._span[0] <= date < self._span[1]:
-            names, until = book.areas_at(date, config.next_cron)
-            self._known, self._span = (book, names), (date, until)
+        pace = 1.0 if speed is None else speed / config.roadmap.rules.speed
+        pace = min(max(pace, LEAST_PACE), 1.0)
+        is_known = book is self._known[0] and pace == self._pace
+        if not (is_known and self._span[0] <= date < self._span[1]):
+            names, until = book.areas_at(date, config.next_cron, pace)
+            self._known, self._span, self._pace = (book, names), (date, until), pace
 
 
 def objections_of_rules(

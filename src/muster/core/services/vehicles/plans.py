@@ -32,7 +32,7 @@ class VehiclePlans:
 
     def follow_areas(self, now: float) -> None:
         """Obey the areas that are in force at a team time [s] from now on."""
-        self._areas.follow(now)
+        self._areas.follow(now, self._vehicle.speed)
 
     def lanes(self) -> VehicleLanes:
         """The lanes that it may use now; the same object until those change.
