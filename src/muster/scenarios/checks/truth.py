@@ -45,6 +45,8 @@ ORIGIN_M, ORIGIN_RAD = 0.2, 0.1
 of odometry after a reset."""
 HANDLING_S = 10.0
 """[s] that work on the spot may take beyond its ordered duration."""
+CLEARING_S = range(0, 61, 10)
+"""[s] before its schedule closes an area at which a robot may already wait for it."""
 
 
 class Fact(enum.Enum):
@@ -388,7 +390,9 @@ class Truth:
             if self.now - since > lift.wait_s + len(lift.places) * lift.travel_s:
                 yield Fact.BROKEN, name
         for name, area in self.world.areas.items():
-            if area.kind == 'keep_out' and is_in_force(area, run.node_time) is not False:
+            ahead = CLEARING_S if area.cron else (0,)
+            is_closed = any(is_in_force(area, run.node_time + x) is not False for x in ahead)
+            if area.kind == 'keep_out' and is_closed:
                 yield Fact.KEEP_OUT, name
         for name, one in self.ledger.stations.items():
             if one.state in OUT_OF_SERVICE or one.misses or one.open_command:
