@@ -93,13 +93,19 @@ def test_no_team_takes_a_misspelt_kind_but_a_stored_site_opens(tmp_path):
 @pytest.mark.parametrize(
     'areas',
     [
-        '\n  a:\n    kind: keep_out  # à\n'
-        '    polygon: P\n    cron: 0 14 * * *\n    duration_s: 1h',
-        '\r\n  a:\r\n    kind: keep_out\r\n'
-        '    polygon: P\r\n    cron: 0 1 * * *\r\n    duration_s: 9',
+        (
+            '\n  a:\n    kind: keep_out  # à\n'
+            '    polygon: P\n    cron: 0 14 * * *\n    duration_s: 1h'
+        ),
+        (
+            '\r\n  a:\r\n    kind: keep_out\r\n'
+            '    polygon: P\r\n    cron: 0 1 * * *\r\n    duration_s: 9'
+        ),
         '\n  é: &x {cron: 0 14 * * *, duration_s: 1h, kind: keep_out, polygon: P}\n  a: *x',
-        '\n  b: &x\n    kind: keep_out\n    polygon: P\n'
-        '  a: {<<: *x, cron: 0 1 * * *, duration_s: 9}',
+        (
+            '\n  b: &x\n    kind: keep_out\n    polygon: P\n'
+            '  a: {<<: *x, cron: 0 1 * * *, duration_s: 9}'
+        ),
     ],
 )
 def test_the_text_that_a_team_stores_states_the_local_zone(tmp_path, set_zone, areas):
