@@ -62,11 +62,11 @@ def find_config(name: str, kind: str, beside: Path | None = None) -> Path:
     if beside is not None:
         candidates.insert(0, beside / name)
     shipped = share_folder() / 'config' / kind
-    if not Path(name).suffix and os.sep not in name:
+    if not name.endswith('.yaml') and os.sep not in name:
         # A team file often has the name of its world.
         if kind == 'worlds' and beside is not None and _is_world(beside / f'{name}.yaml'):
             candidates.append(beside / f'{name}.yaml')
-        candidates.append(shipped / f'{name}.yaml')
+        candidates += [shipped / name, shipped / f'{name}.yaml']
     for candidate in candidates:
         if is_file(candidate):
             return candidate.resolve()
