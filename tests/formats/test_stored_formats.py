@@ -49,7 +49,7 @@ OWNER = 'trio/g1_1'
 NEWER = 'newer release'
 
 
-@pytest.fixture(params=sorted(one.name for one in SAMPLES.iterdir()))
+@pytest.fixture(params=['0.1.0', '0.2.0'])
 def stored(request, tmp_path):
     for archive in (SAMPLES / request.param).glob('*.tar.gz'):
         subprocess.run(['tar', '-xf', archive, '-C', tmp_path, '--no-same-owner'], check=True)
