@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Walking G1s and T1s in PyBullet arrive at a stop from every angle, in both editions.
+"""Walking G1s and T1s in PyBullet arrive at a stop from every angle.
 
 Each robot walks back and forth on a lane of its own, by the real executor and `go_to` skill. Half
 of them are led along a planned route, and the skill steers the others.
@@ -21,7 +21,6 @@ from typing import NamedTuple
 from harness import Report, parser, publish
 
 from muster.core.coordinator.base.effects import GrantFloor
-from muster.core.editions import FIRST, NEWEST
 from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.messages import FloorGrant, Strip
 from muster.core.site.zones import Zones
@@ -48,7 +47,6 @@ class Case(NamedTuple):
 
     model: str
     is_led: bool
-    edition: int
 
 
 class Trip(NamedTuple):
@@ -112,8 +110,8 @@ class Walker:
         world, number, now = self._world, self._number, self._world.time_s
         vx, vy, _ = world.robots.velocity[number].tolist()
         velocity = Twist2D(vx, vy, float(world.robots.rotation_rate[number, 2]))
-        is_down, edition = bool(world.is_down[number]), self._case.edition
-        view = BodyView(now, world.pose(number), velocity, 1.0, is_down, edition=edition)
+        is_down = bool(world.is_down[number])
+        view = BodyView(now, world.pose(number), velocity, 1.0, is_down)
         self._authority.renew(now, 1.0)
         step = self._executor.step(view, now).step
         world.command(number, step.command.vx, step.command.vy, step.command.wz)
@@ -145,13 +143,12 @@ def main() -> int:
     options.add_argument('--angles', type=int, default=24, help='by default 24')
     chosen = options.parse_args()
     count = 1 if chosen.quick else chosen.angles
-    cases = [Case(*x) for x in itertools.product(SHIPPED_MODELS, (False, True), (FIRST, NEWEST))]
+    cases = [Case(*x) for x in itertools.product(SHIPPED_MODELS, (False, True))]
     trips, falls = arrive(cases, [math.tau * n / count for n in range(count)])
     found: dict[str, float] = {'arrivals': len(trips), 'falls': falls}
     found['failed'] = sum(not one.has_succeeded for one in trips)
-    for model, edition in itertools.product(SHIPPED_MODELS, (FIRST, NEWEST)):
-        own = [x for x in trips if (x.case.model, x.case.edition) == (model, edition)]
-        name = f'{model}_edition_{edition}'
+    for name in SHIPPED_MODELS:
+        own = [x for x in trips if x.case.model == name]
         found[f'walk_s_{name}'] = statistics.fmean(one.seconds for one in own)
         found[f'settling_s_{name}'] = statistics.fmean(one.settling_s for one in own)
         found[f'worst_miss_m_{name}'] = max(one.miss_m for one in own)

@@ -105,7 +105,7 @@ class Setup:
             'robots': robots,
             'skills': SKILLS,
             'motion': {**MOTION, **self.motion},
-            'coordination': {**waits, 'leave_keeps_floor': True, **self.coordination},
+            'coordination': {**waits, **self.coordination},
             **self.team,
         }
 

@@ -156,7 +156,7 @@ def play(seed: int, traces: bool = False) -> Run:
     run.ends = [one.state.name for one in shop.simulation.ledger.tasks.values()]
     run.virtual_s, run.cpu_s = shop.agenda.now, time.process_time() - began
     if traces:
-        print(f'{case.squads} squads, edition {case.edition}', *shop.trace, sep='\n')
+        print(f'{case.squads} squads', *shop.trace, sep='\n')
     if run.failures:
         print(run, file=sys.stderr, flush=True)
     return run

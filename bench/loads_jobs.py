@@ -49,7 +49,6 @@ class Case:
 
     rng: random.Random
     squads: int
-    edition: int
     hands: int = 1
     """How many loads a robot holds."""
     loads: dict[str, str] = field(default_factory=dict)
@@ -168,7 +167,8 @@ def draw_case(seed: int) -> Case:
     """Return two jobs, of which the second may be ordered while the first is under way. A third
     may ask for a part at about the time when a machine works on it."""
     rng = random.Random(f'{seed}/jobs')
-    case = Case(rng, squads=rng.choice((1, 1, 2)), edition=rng.choice((1, 2)))
+    case = Case(rng, squads=rng.choice((1, 1, 2)))
+    rng.choice((1, 2))  # An unused draw, so that the seeds of regression tests keep their jobs.
     for slot in RACK:
         if rng.random() < 0.3:
             case.new_load(slot)

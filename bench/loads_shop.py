@@ -45,13 +45,12 @@ def team_file(case: Case) -> dict[str, Any]:
     ]
     return {
         'team': 'shop',
-        'edition': case.edition,
         'world': './world.yaml',
         'robots': robots,
         'witnesses': [{'name': 'w', 'squad': 'a' if case.squads == 1 else 'b'}],
         'skills': SKILLS,
         'stations': case.stations(),
-        'coordination': {'load_wait_s': 20, 'leave_keeps_floor': True},
+        'coordination': {'load_wait_s': 20},
     }
 
 

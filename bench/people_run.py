@@ -57,7 +57,6 @@ class PeopleRun(TrafficRun):
     ) -> None:
         knows_people, rule = 'people' in Team.model_fields, CASES[case]
         sections: dict[str, Any] = {'people': rule} if knows_people and rule is not None else {}
-        sections |= {'edition': 2} if 'edition' in Team.model_fields else {}
         super().__init__(
             floor['world'],
             floor['starts'],

@@ -49,8 +49,7 @@ def play(rig: Rig) -> Played:
 
 
 def figures_of(rigs: Sequence[Played]) -> dict[str, float]:
-    """The first three figures count walks. A route that is not finished takes for ever, and only
-    rigs of the newest edition are timed, because I23 does not slow the others."""
+    """The first three figures count walks. A route that is not finished takes for ever."""
     walks = [one for rig in rigs for one in rig['walks'].values()]
     failed = [one for rig in rigs if rig['failure'] for one in rig['walks'].values()]
     sound = [rig for rig in rigs if not rig['failure']]
@@ -67,7 +66,6 @@ def figures_of(rigs: Sequence[Played]) -> dict[str, float]:
     if ratios := [
         (rig['walks']['empty']['seconds'] or 1e9) / all_seeing_s(rig['separation_m'])
         for rig in sound
-        if rig['edition'] > 1
     ]:
         figures['time_vs_all_seeing'] = statistics.median(ratios)
     figures['touched_unseen'] = sum(x['touched'] and not x['walked_into'] for x in walks)

@@ -71,7 +71,6 @@ class Rig:
     failure: str
     has_driver: bool
     """Another driver reports on `neighbours` that it senses nobody."""
-    edition: int
     separation_m: float | None
     """None for a team file without `people`."""
 
@@ -93,7 +92,6 @@ def draw_rig(seed: int) -> Rig:
         round(rng.uniform(1.6, 1.95), 2),
         FAILURES[seed // 4 % len(FAILURES)] if seed % 4 == 3 else '',
         rng.random() < 0.2,
-        rng.choice((1, 2, 2, 2)),
         rng.choice((None, None, *[0.0] * 7, 1.0)),
     )
 

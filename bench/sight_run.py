@@ -139,7 +139,7 @@ class Walk:
         self._command, self._frozen = Twist2D(), None
         self._under_way: deque[tuple[Moment, Any, Any]] = deque()
         people = None if rig.separation_m is None else PeopleConfig(rig.separation_m)
-        self.senses = Senses(Setup(*[lambda: CLOCK_S + self.now] * 3, edition=lambda: rig.edition))
+        self.senses = Senses(Setup(*[lambda: CLOCK_S + self.now] * 3))
         self._authority, self._alerts = Authority(), InputAlerts('robot', self.senses)
         executor = SkillExecutor(
             LANE if self._person else CORNERS,

@@ -24,7 +24,6 @@ from traffic_floor import starts, warehouse
 from traffic_peer import PeerRates, peer_rates
 from traffic_run import Result, TrafficRun
 
-from muster.core.editions import NEWEST
 from muster.runtime.site_traffic import spots_of
 from muster.sites.loading import load_site
 from muster.sites.trial import connected_places
@@ -64,7 +63,6 @@ KILLED_AFTER_S = 30
 WARM_UP_S = 60.0
 LONGER_S, LONGEST_S = 20.0, 7200.0
 """[s] by which a run with too few tasks is extended at a time, and up to which."""
-newest_run = partial(TrafficRun, sections={'edition': NEWEST})
 
 
 def on_warehouse(
@@ -82,7 +80,7 @@ def on_warehouse(
     picks, stations = (
         [x for x in floor['places'] if x.startswith(k)] for k in ('pick', 'station')
     )
-    run = newest_run(
+    run = TrafficRun(
         floor, placed, (picks, stations), seed, tier, warm_up_s=warm_up_s, has_neighbours=kills
     )
     if kills:
@@ -106,7 +104,7 @@ def on_floor(
 ) -> dict[str, float]:
     """The figures of one floor. Runs go on until each side has `least_tasks` over all seeds."""
     placed, stops = floor['starts'], (floor['picks'], floor['drops'])
-    new_run = partial(newest_run, floor['world'], placed, stops, warm_up_s=warm_up_s)
+    new_run = partial(TrafficRun, floor['world'], placed, stops, warm_up_s=warm_up_s)
     runs: list[tuple[Result, PeerRates | None]] = []
     ghosts, peer_tasks, tasks = [], 0, math.ceil(least_tasks / len(seeds))
     for seed in seeds:
@@ -175,7 +173,7 @@ def on_site(path: Path, robots: int, seconds: float, seed: int, tier: str) -> Re
     floor = world.model_dump(mode='json', exclude_defaults=True)
     doors = floor.get('doors', ()) if tier == 'kinematic' else ()
     floor['doors'] = [door for door in doors if door.get('automatic')]
-    return newest_run(floor, placed, (names, names), seed, tier, warm_up_s=WARM_UP_S).play(seconds)
+    return TrafficRun(floor, placed, (names, names), seed, tier, warm_up_s=WARM_UP_S).play(seconds)
 
 
 def figures_of(name: str, runs: list[tuple[Result, PeerRates | None]]) -> dict[str, float]:

@@ -1,6 +1,5 @@
 # The team of `muster init --job totes`, with only the senses of a real G1: its camera, and its lidar.
 team: store
-edition: 2
 world: store
 network: localhost
 robots:

@@ -7,7 +7,6 @@ import math
 
 import pytest
 
-from muster.core.editions import NEWEST
 from muster.execution.route_follower import TURN_LIMIT
 
 
@@ -15,7 +14,7 @@ from muster.execution.route_follower import TURN_LIMIT
 def test_a_g1_and_a_t1_arrive_sideways_and_backwards_without_a_fall():
     from arrivals import Case, arrive
 
-    cases = [Case('unitree_g1', True, NEWEST), Case('booster_t1', False, NEWEST)]
+    cases = [Case('unitree_g1', True), Case('booster_t1', False)]
     trips, falls = arrive(cases, [math.pi, -math.pi / 2])
     assert (len(trips), falls) == (4, 0)
     for trip in trips:

@@ -31,7 +31,7 @@ def test_a_failure_raises_an_alert_before_anybody_is_walked_into(failure):
 
 def test_the_judges_notice_a_person_who_is_placed_too_far(monkeypatch):
     monkeypatch.setattr(camera_reader, 'place_person', lambda *_: SeenPerson(9 + 0j))
-    rig = replace(draw_rig(9), edition=1)
+    rig = draw_rig(9)
     result = Walk(rig, 'standing', TrueCamera(rig)).play()
     assert result.walked_into and result.too_far_m
 

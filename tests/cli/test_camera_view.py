@@ -26,7 +26,6 @@ def check(folder, camera, people, *options):
     robots = [{'name': 'r1', 'start': [0, 0, 0], 'ladders': ['people.yaml']}]
     team = {
         'team': 't',
-        'edition': 2,
         'world': 'w.yaml',
         'robots': robots,
         'skills': {'go_to': {}},

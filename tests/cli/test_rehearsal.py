@@ -136,7 +136,7 @@ def test_a_long_task_is_done_and_one_beyond_the_limit_is_not_done(tmp_path: Path
         ({'speed_limits': [{'speed': 0.5, 'lanes': [['a', 'b']]}]}, 8.7),
         ({'doors': [{'name': 'door', 'lane': ['a', 'b']}]}, 12.0),
         ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'is_open': True}]}, 5.0),
-        ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'automatic': True}]}, 5.5),
+        ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'automatic': True}]}, 5.0),
     ],
 )
 def test_a_walk_takes_as_long_as_the_site_makes_it(

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A body turns to its final heading during its last metre, if its edition and its senses allow."""
+"""A body turns to its final heading during its last metre, if its senses allow."""
 
 import json
 import math
@@ -10,7 +10,6 @@ import numpy as np
 import pytest
 from tests.plane import pose
 
-from muster.core.editions import FIRST, NEWEST
 from muster.core.floor.people import PeopleConfig
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Stop, TaskSpec
@@ -45,14 +44,14 @@ def begun(skill, yaw=0.0, is_led=False, people=None, **spec):
     return executor, authority
 
 
-def trail_of(skill, yaw, edition, is_led, **senses):
+def trail_of(skill, yaw, is_led, **senses):
     """The position, heading and command of each period, until the skill ends or sets down."""
     spec = {'parameters': json.dumps({'yaw': yaw})} if skill is GoTo else {'duration_s': 0.1}
     executor, authority = begun(skill, yaw, is_led, first_step=1, **spec)
     at, heading, command, trail = 0j, 0.0, STANDS, []
     for now in np.arange(0.0, 30.0, PERIOD_S).tolist():
         authority.renew(now, 1.0)
-        seen = view(at, heading, now_s=now, velocity=command, edition=edition, **senses)
+        seen = view(at, heading, now_s=now, velocity=command, **senses)
         step = executor.step(seen, now).step
         command = step.command
         trail.append((at, heading, command))
@@ -71,9 +70,10 @@ def turned_on_the_way(trail):
 @pytest.mark.parametrize('is_led', [False, True])
 @pytest.mark.parametrize('yaw', [1.6, -2.3, 3.1])
 @pytest.mark.parametrize('skill', [GoTo, Hold, Inspect, Drop])
-def test_only_the_newest_edition_turns_during_the_last_metre(skill, yaw, is_led):
+def test_only_a_body_that_sees_all_round_turns_during_the_last_metre(skill, yaw, is_led):
     senses = {'is_holding': True, 'held': ('tote',)} if skill is Drop else {}
-    old, new = (trail_of(skill, yaw, x, is_led, **senses) for x in (FIRST, NEWEST))
+    behind = Ranges(np.array([9 + 0j]), remembered=np.array([9j]))
+    old, new = (trail_of(skill, yaw, is_led, ranges=x, **senses) for x in (behind, None))
     assert turned_on_the_way(old) < 0.01
     assert turned_on_the_way(new) > min(0.7 * abs(yaw), math.pi / 2)
     assert len(new) < len(old) - 0.6 / PERIOD_S
@@ -91,7 +91,7 @@ def test_only_the_newest_edition_turns_during_the_last_metre(skill, yaw, is_led)
 def first_step(wish, config=None, **senses):
     """Of a user's skill, 0.6 m before its goal."""
     executor, _ = begun(lambda spec, world: Scripted(wish), people=config)
-    return executor.step(view(GOAL - 0.6, edition=NEWEST, **senses), 0.0).step
+    return executor.step(view(GOAL - 0.6, **senses), 0.0).step
 
 
 def test_a_skill_of_a_user_is_turned_only_if_it_states_its_heading():

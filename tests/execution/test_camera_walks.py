@@ -43,7 +43,6 @@ class Head:
         robot.seen.hear_camera(reading, robot.now)
 
 
-@pytest.mark.parametrize('edition', [1, 2])
 @pytest.mark.parametrize(
     ('turned', 'light', 'alerts'),
     [
@@ -52,8 +51,8 @@ class Head:
         pytest.param(0.0, 0, True, id='the light goes out'),
     ],
 )
-def test_a_robot_does_not_walk_into_somebody_whom_it_has_seen(edition, turned, light, alerts):
-    robot = among(edition=edition)
+def test_a_robot_does_not_walk_into_somebody_whom_it_has_seen(turned, light, alerts):
+    robot = among()
     head = Head(robot, Camera('barrel', GUIDE, 1.1), 3 + 0j)
     assert robot.walked(1) > 0.1
     head.camera.to_base, head.light = pose(x=0.12, pitch=0.262, yaw=turned), light
@@ -63,8 +62,7 @@ def test_a_robot_does_not_walk_into_somebody_whom_it_has_seen(edition, turned, l
     assert ('sensor_failed' in robot.alerts) == alerts
 
 
-@pytest.mark.parametrize('edition', [1, 2])
-def test_the_camera_of_a_g1_does_not_reach_as_far_as_a_separation_needs(edition):
-    robot = among(edition=edition, people=PeopleConfig(separation_m=1.0, view_deg=55))
+def test_the_camera_of_a_g1_does_not_reach_as_far_as_a_separation_needs():
+    robot = among(people=PeopleConfig(separation_m=1.0, view_deg=55))
     Head(robot, Camera('d435', G1))
     assert robot.walked(2) and speed(robot) == pytest.approx(CREEP_SPEED)

@@ -110,7 +110,7 @@ def test_steering_keeps_to_what_a_humanoid_can_do():
         assert cmath.phase(velocity(command, yaw) / way) == approx(0, abs=1e-6)
         speed = abs(velocity(command))
         assert max(
-            speed / 0.6, abs(command.vy) / 0.25, -command.vx / 0.35, speed / (0.1 + 1.2 * abs(way))
+            speed / 0.6, abs(command.vy) / 0.25, -command.vx / 0.35, speed / (0.1 + 1.5 * abs(way))
         ) == approx(1)
         assert command.wz == approx(max(-0.8, min(0.8, 2 * cmath.phase(velocity(command)))))
 

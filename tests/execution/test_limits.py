@@ -114,9 +114,7 @@ CASES = {
     'people': lambda: among_people(2.5),
     'ranges': lambda: sensing(Rig(walk(9)), ranges=Ranges(np.array([0.7 + 0j]))),
     'handicap': handicapped,
-    'seen floor': lambda: sensing(
-        Rig(walk(9)), seen_floor=SeenFloor((), (), Ahead.SHOWN, 1, True)
-    ),
+    'seen floor': lambda: sensing(Rig(walk(9)), seen_floor=SeenFloor((), (), Ahead.SHOWN, 1)),
 }
 
 

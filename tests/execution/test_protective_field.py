@@ -22,7 +22,7 @@ from muster.sites.people_checks import people_notes
 from .test_people import AISLE, DOORWAY, HALL, STEP_S, follow, team_in, where
 
 FIELD, SEPARATION = {'field_m': 1.0}, {'separation_m': 1.0}
-NEWEST = {'edition': 2, 'robots': [{'name': 'r1', 'start': [0, 0, 0], 'sensors': ['people']}]}
+SENSING = {'robots': [{'name': 'r1', 'start': [0, 0, 0], 'sensors': ['people']}]}
 
 
 def seconds_for(team, place):
@@ -170,17 +170,16 @@ def test_check_says_what_the_rule_costs(tmp_path, people, least, most):
     assert least <= float(note.split(' times')[0].split()[-1]) <= most
 
 
-@pytest.mark.parametrize(('edition', 'is_done'), [(1, False), (2, True)])
-def test_a_robot_does_other_work_while_a_person_has_its_stop(tmp_path, edition, is_done):
+def test_a_robot_does_other_work_while_a_person_has_its_stop(tmp_path):
     places = HALL['places'] | {'d': {'x': 0, 'y': 3}}
     world = {'places': places, 'lanes': [*HALL['lanes'], ['a', 'd']]}
-    with team_in(tmp_path, FIELD, more=NEWEST | {'edition': edition}, **world) as team:
+    with team_in(tmp_path, FIELD, more=SENSING, **world) as team:
         team.place_person('ann', (5, 0))
         first = team.client.submit('go_to', ['b'])
         team.run(5)
         second = team.client.submit('go_to', ['d'])
         team.run(35)
-        assert (team.client.task(second.id).state is TaskState.DONE) == is_done
+        assert team.client.task(second.id).state is TaskState.DONE
         team.place_person('ann', (11, 3))
         assert first.wait(timeout=60).state is second.wait(timeout=60).state is TaskState.DONE
         assert not team.simulation.ledger.tasks[first.id].failed_on
@@ -194,7 +193,7 @@ def test_a_robot_beside_a_person_bids_for_work_that_follows_on_another_level(tmp
         'lanes': [*HALL['lanes'], ['cabin', 'ward']],
         'lifts': {'lift': {'places': ['c', 'cabin'], 'wait_s': 1, 'travel_s': 6}},
     }
-    with team_in(tmp_path, FIELD, more=NEWEST, **building) as team:
+    with team_in(tmp_path, FIELD, more=SENSING, **building) as team:
         team.place_person('ann', (3, 1.6))
         first = team.client.submit('go_to', ['ward'])
         team.run_until(lambda: where(team).real > 2, timeout=20)

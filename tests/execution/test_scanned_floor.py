@@ -101,9 +101,9 @@ def test_a_scan_shows_whether_somebody_behind_a_load_has_left(ranges, is_kept):
     assert bool(robot.view.remembered) == is_kept
 
 
-def watching(edition=2, people=FIELD):
+def watching(people=FIELD):
     """A robot that stands, and whose camera shows nobody."""
-    robot = among(edition=edition, people=people)
+    robot = among(people=people)
     robot.is_stuck = True
     Camera(robot, far_m=0.4)
     scanner = Scanner(robot)
@@ -130,8 +130,8 @@ def test_what_walks_in_a_scan_is_a_person_until_it_has_stood_for_long():
 
 @pytest.mark.parametrize(
     ('settings', 'width_deg'),
-    [({}, 40), ({'edition': 1}, 10), ({'people': PeopleConfig(separation_m=1.0)}, 10)],
-    ids=['too wide', 'edition 1', 'separation'],
+    [({}, 40), ({'people': PeopleConfig(separation_m=1.0)}, 10)],
+    ids=['too wide', 'separation'],
 )
 def test_other_things_and_teams_have_no_such_people(settings, width_deg):
     robot, scanner = watching(**settings)

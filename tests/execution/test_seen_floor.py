@@ -50,8 +50,8 @@ class Camera:
         robot.seen.hear_camera(reading, robot.now)
 
 
-def among(wish=None, edition=2, people=PEOPLE, **more):
-    robot = Robot(wish or walk(9), people=people, edition=lambda: edition, **more)
+def among(wish=None, people=PEOPLE, **more):
+    robot = Robot(wish or walk(9), people=people, **more)
     robot.seen.expect_people(people is not None, bool(people and people.separation_m))
     return robot
 
@@ -67,13 +67,12 @@ def known(robot):
 
 @pytest.mark.parametrize('people', [None, PEOPLE])
 @pytest.mark.parametrize('command', [Twist2D(-0.3), Twist2D(vy=0.3, wz=0.1)])
-def test_a_robot_creeps_over_unseen_floor_only_in_the_newest_edition(people, command):
-    old, new = (among(SkillStep(command), edition, people) for edition in (1, 2))
-    for robot in old, new:
-        Camera(robot)
-        robot.walked(1)
-    assert (speed(old), speed(new)) == approx((0.3, CREEP_SPEED))
-    assert new.steps[-1].command.wz == command.wz
+def test_a_robot_creeps_over_unseen_floor(people, command):
+    robot = among(SkillStep(command), people)
+    Camera(robot)
+    robot.walked(1)
+    assert speed(robot) == approx(CREEP_SPEED)
+    assert robot.steps[-1].command.wz == command.wz
 
 
 def test_floor_counts_as_seen_for_a_stated_time():
@@ -107,11 +106,10 @@ def test_a_wall_hides_the_floor_behind_it():
     assert speeds[0] == WALKS.vx > speeds[1]
 
 
-@pytest.mark.parametrize('edition', [1, 2])
-def test_sight_m_claims_no_more_than_the_camera_shows(edition):
+def test_sight_m_claims_no_more_than_the_camera_shows():
     speeds = []
     for sight_m, far_m in (5.0, 5.0), (5.0, 2.6), (2.6, 5.0):
-        robot = among(edition=edition, people=PeopleConfig(1.0, sight_m=sight_m))
+        robot = among(people=PeopleConfig(1.0, sight_m=sight_m))
         Camera(robot, far_m=far_m)
         robot.walked(2)
         speeds.append(speed(robot))
@@ -137,10 +135,9 @@ def test_each_source_is_watched_by_itself_and_erases_nobody_of_another(name):
     assert robot.stops(2.25) and f'ladder {name} ' in robot.alerts['sensor_failed'].text
 
 
-@pytest.mark.parametrize('edition', [1, 2])
 @pytest.mark.parametrize('fields', [{'blindness': 'all black'}, {'eye': complex(math.nan)}])
-def test_a_blind_robot_stands_says_so_and_goes_on_when_it_sees(edition, fields):
-    robot = among(edition=edition)
+def test_a_blind_robot_stands_says_so_and_goes_on_when_it_sees(fields):
+    robot = among()
     camera = Camera(robot)
     assert robot.walks()
     camera.fields = fields
@@ -150,9 +147,8 @@ def test_a_blind_robot_stands_says_so_and_goes_on_when_it_sees(edition, fields):
     assert robot.walks() and not robot.alerts and robot.attempts == 1
 
 
-@pytest.mark.parametrize('edition', [1, 2])
-def test_an_unknown_delay_slows_the_robot_and_brings_people_nearer(edition):
-    robot = among(edition=edition)
+def test_an_unknown_delay_slows_the_robot_and_brings_people_nearer():
+    robot = among()
     camera = Camera(robot, people=[4])
     camera.fields = {'is_delay_unknown': True}
     robot.walked(4)
@@ -160,10 +156,9 @@ def test_an_unknown_delay_slows_the_robot_and_brings_people_nearer(edition):
     assert min(at.real for at in known(robot)) < 3.8
 
 
-@pytest.mark.parametrize('edition', [1, 2])
 @pytest.mark.parametrize('away', [{'yaw': 1.22}, {'far_m': 0.5}, {'far_m': 0.0}])
-def test_a_camera_that_shows_no_floor_ahead_stops_the_robot(edition, away):
-    robot = among(edition=edition)
+def test_a_camera_that_shows_no_floor_ahead_stops_the_robot(away):
+    robot = among()
     camera = Camera(robot)
     assert robot.walks()
     vars(camera).update(away)
@@ -176,16 +171,15 @@ def test_a_camera_that_shows_no_floor_ahead_stops_the_robot(edition, away):
     assert robot.walks() and not robot.alerts
 
 
-@pytest.mark.parametrize('edition', [1, 2])
-def test_pictures_that_may_have_a_late_clock_stop_a_robot_only_with_i23(edition):
-    robot = among(edition=edition)
+def test_pictures_that_may_have_a_late_clock_stop_a_robot():
+    robot = among()
     camera = Camera(robot)
     reading = PeopleReading('front', (), camera.floor, is_delay_unknown=True)
     robot.drivers['front'] = lambda: robot.seen.hear_camera(reading, robot.now - 5)
     robot.walked(15)
-    assert speed(robot) == approx(WALKS.vx / 4 if edition == 1 else 0.0)
+    assert speed(robot) == 0.0
     assert 'input_unstamped' in robot.alerts
-    assert ('sensor_failed' in robot.alerts) == (edition == 2)
+    assert 'sensor_failed' in robot.alerts
 
 
 def test_a_head_that_stays_turned_stops_the_robot_also_on_seen_floor():
@@ -199,10 +193,10 @@ def test_a_head_that_stays_turned_stops_the_robot_also_on_seen_floor():
     assert not speed(robot)
 
 
-@pytest.mark.parametrize(('edition', 'people'), [(1, None), (2, PEOPLE)])
+@pytest.mark.parametrize('people', [None, PEOPLE])
 @pytest.mark.parametrize('step_m', [0.0, 0.06])
-def test_a_robot_lets_somebody_pass_who_has_walked_out_of_sight_near_it(edition, people, step_m):
-    robot = among(SkillStep(), edition, people)
+def test_a_robot_lets_somebody_pass_who_has_walked_out_of_sight_near_it(people, step_m):
+    robot = among(SkillStep(), people)
     camera = Camera(robot)
     for number in range(12, 0, -1):
         camera.people = [1.3 + 0.85j + step_m * number]
@@ -220,7 +214,7 @@ def test_a_robot_that_stands_may_look_anywhere():
 
 
 def test_only_somebody_off_the_path_lapses():
-    robot = among(SkillStep(path=(pose(9),)), edition=1)
+    robot = among(SkillStep(path=(pose(9),)))
     camera = Camera(robot, people=[3, 3 + 1.5j])
     robot.walked(1)
     camera.yaw, camera.people = math.pi, []
@@ -250,7 +244,7 @@ def test_a_place_behind_a_teammate_is_not_seen_free():
 
 def test_somebody_behind_a_wall_is_remembered_but_keeps_no_robot_from_coming_to_look():
     world = street(walls=[{'start': (1.2, 0.45), 'end': (1.2, 3)}])
-    robot = among(SkillStep(path=(pose(9),)), 1, PeopleConfig(1.0), world=world)
+    robot = among(SkillStep(path=(pose(9),)), PeopleConfig(1.0), world=world)
     camera = Camera(robot, people=[1.6 + 0.9j])
     robot.walked(1)
     camera.people, robot.skill.wish = [], walk(9)
@@ -275,7 +269,7 @@ def test_somebody_who_walks_through_the_view_leaves_no_trail():
 
 
 def test_a_bound_moves_nobody_away_from_where_they_were_measured():
-    robot = among(edition=1)
+    robot = among()
     camera = Camera(robot, people=[2])
     robot.walked(1)
     camera.fields = {'people': (SeenPerson(1.2, 1.5),), 'floor': (0j, 1.2 - 0.5j, 1.2 + 0.5j)}
@@ -284,7 +278,7 @@ def test_a_bound_moves_nobody_away_from_where_they_were_measured():
 
 
 def test_a_robot_that_has_walked_into_a_bound_has_that_person_before_it():
-    robot = among(edition=1)
+    robot = among()
     Camera(robot)
     assert robot.walked(4) == approx(2.0)
     del robot.drivers['front']
@@ -293,7 +287,7 @@ def test_a_robot_that_has_walked_into_a_bound_has_that_person_before_it():
     assert robot.walked(0.25) == 0 and 2.0 < known(robot)[0].real < 2.3
 
 
-def test_with_i23_a_robot_stops_short_of_somebody_whom_its_team_calls_an_obstacle():
+def test_a_robot_stops_short_of_somebody_whom_its_team_calls_an_obstacle():
     robot = among(people=None)
     Camera(robot, people=[3])
     robot.walked(10)
@@ -315,7 +309,7 @@ def test_a_vague_bound_is_no_nearer_than_somebody_can_have_walked():
 
 
 def test_a_driver_with_a_narrow_view_remembers_too():
-    robot = among(SkillStep(path=(pose(9),)), edition=1, people=PeopleConfig(view_deg=90))
+    robot = among(SkillStep(path=(pose(9),)), people=PeopleConfig(view_deg=90))
     people = [pose(2), pose(3 + 2j)]
     robot.drivers['people'] = lambda: robot.seen.hear_bodies('people', people, robot.now)
     robot.walked(1)
@@ -351,9 +345,10 @@ def test_a_skill_that_pauses_between_its_tries_gets_a_look_too():
 
 
 def walked_up_to_somebody(near_m):
-    robot = among(edition=1)
+    robot = among()
     camera = Camera(robot, near_m=near_m, people=[3.9])
-    robot.walked(8)
+    while robot.walked(0.5):
+        pass
     assert known(robot) == [3.9] and 2.9 < robot.at.real < 3.4
     camera.people = []
     return robot
@@ -373,7 +368,7 @@ def test_an_alert_has_the_remedy_if_no_look_helps():
     assert '(3.9, 0.0)' in alert.text and alert.remedies[0].operation == 'confirm_pose'
     assert robot.at.real < 3.4
     robot.senses.forget()
-    assert robot.walks() and not robot.alerts
+    assert robot.walked(1) == approx(CREEP_SPEED) and not robot.alerts
 
 
 def two_drivers(topic):

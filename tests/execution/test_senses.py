@@ -4,7 +4,6 @@
 """What a robot does about inputs that are silent, late, frozen or stamped by another clock."""
 
 import math
-from types import SimpleNamespace
 
 import numpy as np
 import pytest
@@ -12,11 +11,11 @@ from pytest import approx
 from tests.plane import pose
 
 from muster.core.health.handicaps import Handicap
+from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.waits import Wait, WaitKind
 from muster.execution.senses.battery import BatteryGauge, BatteryReading
-from muster.execution.senses.inputs import Delay, Setup
 from muster.execution.senses.ranges import RangeInputs, RangeReading, RangeSettings
-from muster.execution.skills import CAMERA, SkillStep, Twist2D
+from muster.execution.skills import SkillStep, Twist2D
 
 from .body import STANDS
 from .robot import Robot
@@ -80,26 +79,14 @@ def test_odometry_whose_stamp_never_changes_is_not_taken_for_frozen(stamp_s):
     assert not robot.flaw
 
 
-@pytest.mark.parametrize('edition', [1, 2])
 @pytest.mark.parametrize('behind_s', [0.0, 3.0, 90.0])
-def test_odometry_that_becomes_late_stops_the_robot(edition, behind_s):
-    robot = Robot(edition=lambda: edition)
+def test_odometry_that_becomes_late_stops_the_robot(behind_s):
+    robot = Robot()
     for late_s in (0.0, 0.9, 1.1, 0.0):
         robot.drivers['odom'] = lambda late_s=late_s: robot.odometry(behind_s + late_s)
-        counts = edition == 2 or not behind_s
-        is_noticed = counts and late_s > 1
+        is_noticed = late_s > 1
         assert robot.walks() != is_noticed and ('late' in robot.flaw) == is_noticed
-        assert robot.view.sensed_age_s == approx(late_s * counts, abs=0.01)
-
-
-@pytest.mark.parametrize(('ahead_s', 'late_s'), [(5.0, 0.0), (3600.0, 0.0), (0.0, 0.4)])
-def test_in_edition_1_neither_jitter_nor_a_step_of_the_clock_is_a_delay(ahead_s, late_s):
-    clock = SimpleNamespace(now=100.0, ahead_s=0.0)
-    setup = Setup(lambda: clock.now, lambda: clock.now, lambda: clock.now + clock.ahead_s)
-    delay = Delay(setup)
-    for step in range(40):
-        clock.now, clock.ahead_s = 100.0 + step, ahead_s * (step > 20)
-        assert delay.of(clock.now - late_s * (step > 20), clock.now) == 0.0
+        assert robot.view.sensed_age_s == approx(late_s, abs=0.01)
 
 
 def test_poses_that_arrive_together_keep_the_times_of_their_stamps():
@@ -236,11 +223,16 @@ def test_a_separation_needs_a_source_of_people():
     assert robot.stops() and robot.view.people is None
 
 
+def picture(*people):
+    """The result of a camera that shows the floor 9 m ahead, and 45 degrees to either side."""
+    return PeopleReading('', tuple(map(SeenPerson, people)), (0j, 9 - 9j, 9 + 9j))
+
+
 def with_camera():
     robot = Robot()
     robot.seen.expect_camera(3.0, has_neighbours=True, has_sightings=True)
     robot.seen.expect_people(True, True)
-    robot.drivers['camera'] = lambda: robot.seen.hear_bodies(CAMERA, (), robot.now, 0.0, True)
+    robot.drivers['camera'] = lambda: robot.seen.hear_camera(picture(), robot.now)
     assert robot.walked(4) == approx(2.0)
     del robot.drivers['camera']
     return robot
@@ -248,10 +240,10 @@ def with_camera():
 
 def test_a_person_is_placed_by_where_the_robot_was_and_remembered_beside_it():
     robot = with_camera()
-    robot.seen.hear_bodies(CAMERA, [pose(5), pose(1 + 1j)], robot.now - 2.0, is_relative=True)
+    robot.seen.hear_camera(picture(5 + 0j, 1 + 1j), robot.now - 2.0)
     assert xs_of(robot.view.people.poses) == approx([1.94, 5.94])
     assert robot.view.people.age_s == approx(2.0)
-    robot.seen.hear_bodies(CAMERA, (), robot.now, is_relative=True)
+    robot.seen.hear_camera(picture(), robot.now)
     assert xs_of(robot.view.people.poses) == approx([1.94])
 
 
@@ -327,11 +319,9 @@ def test_a_battery_is_read_as_drivers_report_it(readings, charge):
     assert (gauge.charge if gauge.is_known(1.0) else None) == approx(charge)
 
 
-def ranging(
-    things, name='scan', stamp=lambda now: now, sees=lambda points: True, edition=1, **settings
-):
+def ranging(things, name='scan', stamp=lambda now: now, sees=lambda points: True, **settings):
     """`things` are points of the map, each a complex number and a height."""
-    robot = Robot(edition=lambda: edition)
+    robot = Robot()
     senses = robot.senses
     senses.ranges = RangeInputs(
         senses.setup, senses.odometry, senses.posture, RangeSettings(**settings)
@@ -363,11 +353,8 @@ def test_a_range_sensor_stops_the_body_before_a_thing_and_when_it_is_silent(name
     assert robot.flaw in robot.alerts['sensor_failed'].text
 
 
-@pytest.mark.parametrize('edition', [1, 2])
-def test_a_range_sensor_that_becomes_late_stops_the_robot(edition):
-    robot = ranging(
-        [], stamp=lambda now: now - 0.6 * (now > 101) - 0.6 * (now > 102), edition=edition
-    )
+def test_a_range_sensor_that_becomes_late_stops_the_robot():
+    robot = ranging([], stamp=lambda now: now - 0.6 * (now > 101) - 0.6 * (now > 102))
     assert robot.walks() and robot.view.ranges.age_s == approx(0.6, abs=0.01)
     assert robot.stops(0) and 'scan is late' in robot.flaw
 

@@ -11,7 +11,6 @@ from tests.small_sites import STREET
 from muster.core.coordinator.base.effects import RuleHands
 from muster.core.loads import Access, with_access
 from muster.core.types import Cargo, Outcome, Stop, TaskSpec
-from muster.core.waits import WaitKind
 from muster.execution.skills import SkillStep, Trouble
 
 from .body import LIMITS, walk
@@ -139,22 +138,20 @@ def test_a_delivery_is_not_admitted_to_its_source_again_once_it_has_left():
 @pytest.mark.parametrize(
     ('rules', 'result'),
     [
-        ({}, 'grips'),
-        ({'busy': ('b',)}, 'waits'),
-        ({'is_strict': True}, 'fails'),
-        ({'is_strict': True, 'named': ('b',)}, 'grips'),
-        ({'is_strict': True, 'stations': {}}, 'grips'),
+        ({}, 'fails'),
+        ({'busy': ('b',)}, 'fails'),
+        ({'named': ('b',)}, 'grips'),
+        ({'stations': {}}, 'grips'),
     ],
 )
 def test_the_hands_of_a_users_skill(rules, result):
     step = Hands(**rules).begin('work', 'b', SkillStep(grip=True))
     assert bool(step.grip) == (result == 'grips')
     assert (step.trouble is Trouble.NOT_POSSIBLE) == (result == 'fails')
-    assert bool(step.wait and step.wait.kind is WaitKind.STATION) == (result == 'waits')
 
 
 def test_a_walk_does_not_empty_the_hands_into_a_station():
-    robot = Hands(is_strict=True)
+    robot = Hands()
     robot.sees(True)
     step = robot.begin('go_to', 'c', walk(OTHER, grip=False))
     assert (step.grip, step.outcome) == (None, None)
@@ -175,18 +172,15 @@ def test_nothing_is_set_down_in_a_station_that_is_seen_to_be_full(was_full, outc
     [
         ({'stations': {'b': 2}}, {}, True),
         ({}, {'packed': ('U',)}, True),
-        ({}, {'removed': ('U',)}, True),
-        ({'is_strict': True}, {'removed': ('U',)}, False),
+        ({}, {}, False),
     ],
 )
 def test_which_loads_take_no_room(rules, access, has_room):
     assert bool(Hands(**rules).brings(lying='U', **access).path) == has_room
 
 
-@pytest.mark.parametrize('is_strict', [False, True])
-def test_a_heap_may_be_one_tote_with_its_parts(is_strict):
-    robot = Hands(stations={'b': 2}, is_strict=is_strict)
-    assert bool(robot.brings(lying=['tote', 'gear']).path) != is_strict
+def test_each_load_of_a_heap_takes_room():
+    assert not Hands(stations={'b': 2}).brings(lying=['tote', 'gear']).path
 
 
 def test_a_robot_that_does_not_see_its_own_load_still_sees_a_full_station():
@@ -216,18 +210,10 @@ def test_the_parts_in_a_carried_box_do_not_fill_its_destination():
     assert robot.run().path
 
 
-@pytest.mark.parametrize(
-    ('rules', 'is_recognisable', 'lying', 'fails'),
-    [
-        ({'is_strict': True}, False, ['box'], False),
-        ({'is_strict': True}, False, [], True),
-        ({}, True, [], True),
-        ({}, False, [], False),
-    ],
-)
-def test_a_robot_that_can_recognise_a_container_checks_it(rules, is_recognisable, lying, fails):
-    robot = Hands(**rules)
-    robot.brings(lying=lying, container='box', is_recognisable=is_recognisable)
+@pytest.mark.parametrize(('lying', 'fails'), [(['box'], False), ([], True)])
+def test_a_robot_that_recognises_loads_checks_the_container(lying, fails):
+    robot = Hands()
+    robot.brings(lying=lying, container='box')
     robot.skill.wish = SkillStep(outcome=Outcome.SUCCEEDED)
     assert (robot.until_end().outcome is Outcome.TASK_FAILED) == fails
     assert (('absent', 'box', 'b') in robot.reports) == fails

@@ -71,7 +71,6 @@ def test_every_member_of_a_union_keeps_its_type(tmp_path):
     assert json.dumps(list(read.options.values())) == '[4, 0.5, false, "4", "CPU"]'
 
 
-EDITION_2 = {'lease_grace_s: 2.0\n': 'lease_grace_s: 2.0\nedition: 2\n'}
 BARE_KEYS = [
     ({'': 'people:\n  # separation_m: 1.0\n'}, r'people: .*\{\}.*line 1\d'),
     ({'': 'vda5050:\n'}, 'vda5050: '),
@@ -81,22 +80,20 @@ BARE_KEYS = [
 
 
 @pytest.mark.parametrize(('change', 'named'), BARE_KEYS)
-def test_a_key_without_a_value_warns_and_is_refused_from_edition_2_on(read, change, named):
-    with pytest.warns(InputWarning, match=named):
-        assert read(team=change).team.people is None
+def test_a_key_without_a_value_is_refused_in_a_team_file(read, change, named):
     with pytest.raises(ConfigurationError, match=named):
-        read(team=change | EDITION_2)
+        read(team=change)
 
 
 def test_a_key_without_a_value_warns_in_any_other_file(read):
     door = 'doors: [{name: gate, lane: [a, b], has_controller: }]\n'
     with pytest.warns(InputWarning, match=r'world.yaml: doors\[0\].has_controller'):
-        read(world={'': door}, team=EDITION_2)
+        read(world={'': door})
 
 
 @pytest.mark.parametrize('null', ['null', '~'])
 def test_a_stated_null_is_meant(read, null):
-    assert read(team={'': f'people: {null}\n'} | EDITION_2).team.people is None
+    assert read(team={'': f'people: {null}\n'}).team.people is None
 
 
 def orders(folder, text):

@@ -3,15 +3,13 @@
 
 """A simulated robot that must keep a separation, but cannot sense people."""
 
-import pytest
 from tests.execution.test_people import team_in
 
 
-@pytest.mark.parametrize('edition', [1, 2])
-def test_it_is_unfit_as_on_ros_from_the_second_edition_on(tmp_path, edition):
-    with team_in(tmp_path, {'separation_m': 1.0}, more={'edition': edition}) as team:
+def test_it_is_unfit_as_on_ros(tmp_path):
+    with team_in(tmp_path, {'separation_m': 1.0}) as team:
         team.simulation.terrain.shows_neighbours = False
         team.run(20)
         (robot,) = team.client.status().team.robots
         has_alert = 'sensor_failed' in [one.code for one in team.client.alerts()]
-        assert has_alert == (not robot.is_fit) == (edition == 2)
+        assert has_alert and not robot.is_fit

@@ -55,7 +55,7 @@ def load_just_lifted(team):
 @pytest.mark.parametrize('begin', [named, clean_up, load_aboard, load_in_hands, load_just_lifted])
 def test_work_ends_by_itself_or_by_the_remedy_of_an_alert(begin, squads, tmp_path):
     file = write_team(tmp_path, starts=('s0', 'n2'))
-    fields = json.loads(file.read_text()) | {'stations': {'press': {}}, 'edition': 2}
+    fields = json.loads(file.read_text()) | {'stations': {'press': {}}}
     fields['witnesses'] = [{'name': f'w{n}', 'squad': 'q0'} for n in range(squads)]
     fields['robots'][1]['squad'] = f'q{squads - 1}'
     fields['coordination'] = {'report_s': 1, 'heartbeat_s': 1, 'detection_s': 3, 'lease_s': 5}

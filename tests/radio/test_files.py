@@ -46,5 +46,5 @@ def test_the_check_names_a_start_inside_and_a_squad_of_two(xs, named):
 def test_the_check_notes_where_fetching_a_load_could_cost_the_majority(
     tmp_path, robots, retreat_m, count
 ):
-    Site(tmp_path, squads='a' * robots, retreat_m=retreat_m, leave_keeps_floor=True)
+    Site(tmp_path, squads='a' * robots, retreat_m=retreat_m)
     assert len(check_file(tmp_path / 'team.yaml').notes) == count

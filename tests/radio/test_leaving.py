@@ -1,13 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""With `leave_keeps_floor`, nobody walks into a robot that has left, with or without radio."""
+"""Nobody walks into a robot that has left, with or without radio."""
 
 import pytest
 from tests.radio.sites import Site
 
 from muster.core.types import TaskState, separation
-from muster.sites.checking import check_file
 
 
 def dismiss(site, gap_s):
@@ -23,7 +22,7 @@ def dismiss(site, gap_s):
 
 @pytest.mark.parametrize(('squads', 'gap_s'), [('aaa', 0), ('aaa', 20), ('aaab', 20)])
 def test_a_robot_that_has_left_keeps_its_floor_until_it_is_cleared(tmp_path, squads, gap_s):
-    with Site(tmp_path, squads=squads, leave_keeps_floor=True) as site:
+    with Site(tmp_path, squads=squads) as site:
         order = dismiss(site, gap_s)
         site.switch_off('r3')
         site.run(3.0)
@@ -41,10 +40,3 @@ def test_a_robot_that_has_left_keeps_its_floor_until_it_is_cleared(tmp_path, squ
         site.client.clear_floor('r1')
         site.finish(order)
         assert not site.alerts('floor_blocked')
-
-
-def test_without_the_setting_its_floor_is_free(tmp_path):
-    with Site(tmp_path) as site:
-        site.finish(dismiss(site, 0))
-        assert separation(site.pose('r1'), site.pose('r2')) < 0.3
-    assert any('leave_keeps_floor' in note for note in check_file(tmp_path / 'team.yaml').notes)

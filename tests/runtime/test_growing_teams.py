@@ -36,8 +36,8 @@ def test_a_new_team_keeps_its_only_pair_together(tmp_path, count, squads):
     assert (robots[0].squad, len({one.squad for one in robots})) == (robots[-1].squad, squads)
 
 
-def test_an_existing_team_keeps_its_squads_and_voters_and_is_warned(tmp_path):
-    file = write_team(tmp_path, 8)
+def test_a_team_with_five_voters_and_split_partners_is_warned(tmp_path):
+    file = write_team(tmp_path, 8, between_squads={'least_voters': 5})
     (group,) = upper_groups(read_team(file)[0])
     assert group.units['squad_1'] == ('r0', 'r1', 'r2', 'r3')
     assert (group.seats, group.wanted_seats) == (('r0', 'r4', 'r1', 'r5', 'r2'), 5)

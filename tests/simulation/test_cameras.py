@@ -30,10 +30,10 @@ pytestmark = pytest.mark.slow
 G1 = {'x': 0.05, 'pitch': 0.831, 'view_deg': 55}
 
 
-def with_camera(folder, camera=G1, edition=2, yaw=0.0, walls=(), **people):
+def with_camera(folder, camera=G1, yaw=0.0, walls=(), **people):
     robots = [{'name': 'r1', 'start': [0, 0, yaw]}]
     sensors = {'sensors': {'camera': camera}}
-    file = write_scenario(folder, sensors, edition=edition, people=people, robots=robots)
+    file = write_scenario(folder, sensors, people=people, robots=robots)
     world = folder / 'world.yaml'
     world.write_text(json.dumps(json.loads(world.read_text()) | {'walls': walls}))
     return VirtualTeam(scenario=file, strict=True)
@@ -49,7 +49,7 @@ def set_out(team):
 )
 def test_a_failed_camera_stops_the_robot_with_an_alert_until_it_is_mended(tmp_path, failure):
     more = {'sensor': 'camera'} if failure.startswith('input') else {}
-    with with_camera(tmp_path, edition=1) as team:
+    with with_camera(tmp_path) as team:
         set_out(team)
         team.inject(failure, 'r1', **more, **({'severity': 4} if 'late' in failure else {}))
         team.run(7)
@@ -69,10 +69,9 @@ def test_a_camera_with_another_clock_slows_the_robot(tmp_path):
         assert 0.5 < walked(team, 10) < 1.6 and 'input_unstamped' in alerts(team)
 
 
-@pytest.mark.parametrize('edition', [1, 2])
 @pytest.mark.parametrize('camera', [{}, G1, {'height': 2.4, 'pitch': 0.3, 'view_deg': 55}])
-def test_a_robot_that_is_led_gets_past_a_standing_person(tmp_path, camera, edition):
-    with with_camera(tmp_path, camera, edition) as team:
+def test_a_robot_that_is_led_gets_past_a_standing_person(tmp_path, camera):
+    with with_camera(tmp_path, camera) as team:
         team.place_person('ann', (6, 0))
         set_out(team)
         team.run_until(lambda: team.pose('r1').x > 9)
@@ -114,7 +113,7 @@ def test_a_robot_backs_away_from_somebody_who_stands_too_near_for_its_camera(tmp
 def with_tote(folder, scanner):
     """A G1 with the camera of a real one has only that, and perhaps a scanner."""
     sensors = {'sensors': {'camera': G1, 'scanner': scanner, 'only_odometry': True}}
-    file = write_scenario(folder, sensors, edition=2, people={'field_m': 1.0})
+    file = write_scenario(folder, sensors, people={'field_m': 1.0})
     return VirtualTeam(scenario=file, strict=True)
 
 
@@ -234,8 +233,6 @@ def test_the_checker_catches_a_robot_that_walks_where_it_has_not_looked(
         pytest.raises(InvariantViolationError, match='I23'),
         with_camera(tmp_path, yaw=1.5) as team,
     ):
-        set_out(team)
-    with with_camera(tmp_path, edition=1, yaw=1.5) as team:
         set_out(team)
 
 

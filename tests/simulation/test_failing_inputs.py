@@ -100,16 +100,15 @@ def test_another_clock_does_not_stop_the_robot(tmp_path, sensor):
         assert team.simulation.bites['inputs failed: input_other_clock'] == 1
 
 
-@pytest.mark.parametrize('edition', [1, 2])
-def test_a_fall_that_the_driver_does_not_report_shows_as_ignored_commands(tmp_path, edition):
-    with VirtualTeam(scenario=write_scenario(tmp_path, edition=edition)) as team:
+def test_a_fall_that_the_driver_does_not_report_shows_as_ignored_commands(tmp_path):
+    with VirtualTeam(scenario=write_scenario(tmp_path)) as team:
         team.inject('input_silent', 'r1', sensor='is_fallen')
         team.inject('torque_loss', 'r1')
         team.client.submit('go_to', ['b'])
         team.run(3)
         assert not unfit_reason(team)
         team.run(5)
-        assert ('has not moved' in unfit_reason(team)) == (edition == 2)
+        assert 'has not moved' in unfit_reason(team)
 
 
 def test_a_fall_that_is_reported_late_makes_the_robot_unfit_then(tmp_path):

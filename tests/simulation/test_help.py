@@ -139,7 +139,7 @@ class Shift:
         return self.run.robots[robot].body.pose
 
 
-def shift(script, squads=1, world=None, edition=1, **rules):
+def shift(script, squads=1, world=None, **rules):
     world, names = world or hall(), list(STARTS)[: 3 * squads]
     starts = {name: STARTS[name] for name in names}
     robots = [
@@ -147,7 +147,7 @@ def shift(script, squads=1, world=None, edition=1, **rules):
         for rank, (name, at) in enumerate(starts.items())
     ]
     kinds = {'go_to': {}, 'try': {'stops': (0, 0)}, 'pick': {}, 'drop': {'stops': (0, 1)}}
-    fields = {'robots': robots, 'skills': kinds, 'help': rules, 'edition': edition}
+    fields = {'robots': robots, 'skills': kinds, 'help': rules}
     team = Team.model_validate({'team': 't', 'world': 'hall', **fields})
     configs = {name: coordinator_config(team, world, name) for name in names}
     skills = {**REAL_SKILLS, 'try': script, 'pick': Pick, 'drop': Drop}
@@ -272,11 +272,11 @@ def test_a_mission_keeps_its_parcel_while_it_waits(squads, action):
     assert (script.runs, team.task.attempt) == (1 + (action == 'retry'), 1)
 
 
-def driven_away(last, edition):
+def driven_away(last):
     """Return a team whose robot has asked at p15 with a box, and was driven 2 m away."""
     world = World.model_validate(dict(hall()) | {'parcels': [{'name': 'box', 'place': 'p5'}]})
     spec = mission(('pick', 'p5'), ('go_to', 'p15'), ('try',), last)
-    team = asking(Script(BLOCKED), 1, spec, world=world, edition=edition, when=['stuck'])
+    team = asking(Script(BLOCKED), 1, spec, world=world, when=['stuck'])
     robot = team.inbox[0].robot
     team.answer('ann', 'take')
     team.drive(robot, Twist2D(0.4), 6.0)
@@ -285,26 +285,20 @@ def driven_away(last, edition):
 
 
 @pytest.mark.parametrize(
-    ('edition', 'last', 'action', 'returns'),
-    [
-        (1, 'drop', 'retry', True),
-        (1, 'drop', 'skip', True),
-        (1, 'try', 'retry', False),
-        (2, 'try', 'retry', True),
-    ],
+    ('last', 'action'), [('drop', 'retry'), ('drop', 'skip'), ('try', 'retry')]
 )
-def test_a_driven_robot_walks_back_to_the_place_of_its_work(edition, last, action, returns):
-    team, robot = driven_away((last,), edition)
+def test_a_driven_robot_walks_back_to_the_place_of_its_work(last, action):
+    team, robot = driven_away((last,))
     team.answer('ann', action)
     team.until(lambda: team.task.state is TaskState.DONE, 60.0)
-    assert (separation(team.pose(robot), Pose2D(15.0, 0.0)) < 0.6) == returns
+    assert separation(team.pose(robot), Pose2D(15.0, 0.0)) < 0.6
     assert team.task.attempt == 1
 
 
-@pytest.mark.parametrize(('edition', 'last'), [(1, 'drop'), (2, 'try')])
-def test_the_checker_notices_a_driven_robot_that_stays_away(edition, last, monkeypatch):
+@pytest.mark.parametrize('last', ['drop', 'try'])
+def test_the_checker_notices_a_driven_robot_that_stays_away(last, monkeypatch):
     monkeypatch.setattr('muster.core.coordinator.execution.help.AWAY_M', math.inf)
-    team, _ = driven_away((last,), edition)
+    team, _ = driven_away((last,))
     with pytest.raises(InvariantViolationError, match=r'^I(20|17) '):
         team.answer('ann', 'retry')
         team.wait(20.0)

@@ -240,10 +240,10 @@ SHIFTS = (
         _stored('beam_ends_in_a_wall'),
     ),
     Mutant(
-        'walks by late odometry in the first edition',
+        'walks by late odometry in a shift',
         'execution/senses/inputs.py',
-        'is_own_clock and late_s > AHEAD_S',
-        'False',
+        'max(age_s - self._age.least_s, 0.0)',
+        '0.0',
         _stored('robot_walks_by_late_odometry'),
     ),
 )

@@ -13,7 +13,6 @@ from pathlib import Path
 from reference.activities import describe_activities
 from reference.catalogue import describe_alerts, describe_events
 from reference.commands import PAGES, describe_commands, describe_common_options
-from reference.editions import describe_editions
 from reference.failures import describe_failures
 from reference.fields import MODELS, anchor, describe_fields
 from reference.interfaces import describe_actions, describe_messages, describe_services
@@ -39,7 +38,6 @@ DOCS = Path(__file__).resolve().parents[2] / 'docs'
 PARTS: dict[str, Callable[[], str]] = {
     'alerts': describe_alerts,
     'events': describe_events,
-    'editions': describe_editions,
     **{f'fields-{anchor(name)}': partial(describe_fields, one) for name, one in MODELS.items()},
     'messages': describe_messages,
     'services': describe_services,

@@ -102,12 +102,8 @@ class Access(msgspec.Struct, frozen=True, omit_defaults=True):
     """The station that has its load, if that is not its first stop."""
     container: str = ''
     """Into which it is to drop."""
-    is_recognisable: bool = False
-    """A robot of the team has recognised that container, or is to pick it."""
     packed: tuple[str, ...] = ()
     """Loads that take no room at its destination, because they are in a container."""
-    removed: tuple[str, ...] = ()
-    """The last loads that robots have put there, and that the station has reported as gone."""
     was_full: bool = False
     """An earlier attempt has seen the destination full."""
 

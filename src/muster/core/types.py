@@ -18,7 +18,6 @@ from typing import Annotated, Any, Final, Literal, TypeAlias
 import msgspec
 from msgspec.structs import force_setattr
 
-from muster.core.editions import FIRST as FIRST_EDITION
 from muster.core.model_versions import ModelFile, ModelReport, RolloutAction, RolloutPlan
 from muster.core.site_versions import SiteHistory
 from muster.core.stops.table import Stops
@@ -1074,8 +1073,8 @@ class Duty(_Sparse, frozen=True):
     holds: dict[TaskId, TaskHold] = {}
     stops: Stops | None = None
     """The committed emergency stops."""
-    edition: int = FIRST_EDITION
-    """The edition that the team's rules follow."""
+    edition: int = 1
+    """See `muster.core.ledger.safe_rules`."""
     occupied: tuple[str, ...] = ()
     """Stations whose commands wait until a robot has left."""
     robot_orders: dict[RobotId, RobotOrders] = {}

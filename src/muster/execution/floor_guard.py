@@ -229,7 +229,7 @@ class FloorGuard:
             after = onward if len(goals) > 1 else 0j
             after = line[index + 1] - goals[0] if index + 1 < len(line) else after
             line, onward = line[: index + 1], after / abs(after) if after else 0j
-        command = steer(here, line, min(view.top_speed, load.speed), onward, view.edition)
+        command = steer(here, line, min(view.top_speed, load.speed), onward)
         is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
         obstacle = self._obstacles.while_led(view, line, is_pressing, now)
         gives_way = self._obstacles.stood_s > STOPS_S and self._obstacles.is_person_on(line)

@@ -14,7 +14,6 @@ import cmath
 import math
 from collections.abc import Sequence
 
-from muster.core.editions import ARRIVES_FACING, FIRST
 from muster.core.floor import geometry
 from muster.core.types import Pose2D
 from muster.execution.values import Twist2D
@@ -24,8 +23,8 @@ LOOK_AHEAD_M = (0.8, 0.6, 0.45, 0.3, 0.2)
 CUT_M = 0.09
 GAIN, LEAST_SPEED = 1.2, 0.1
 """[1/s] and [m/s] by which the speed follows the distance to that point."""
-LATE_GAIN = 1.5
-"""[1/s] in place of `GAIN`, for a body that brakes later."""
+BRAKING_GAIN = 1.5
+"""[1/s] in place of `GAIN`, for the speed of a body that is to stop."""
 RESTS_M = 0.12
 """[m] from the end of the line within which the body stands."""
 TURN_GAIN, TURN_LIMIT = 2.0, 0.8
@@ -46,13 +45,7 @@ BRAKES_M, M_PER_RAD = 0.3, 0.35
 so much further for each radian."""
 
 
-def steer(
-    here: Pose2D,
-    line: Sequence[complex],
-    top_speed: float,
-    onward: complex = 0,
-    edition: int = FIRST,
-) -> Twist2D:
+def steer(here: Pose2D, line: Sequence[complex], top_speed: float, onward: complex = 0) -> Twist2D:
     """The command that moves a body straight along a line, while it turns to face that way.
 
     Parameters
@@ -72,7 +65,7 @@ def steer(
     offset = (part[-1] - at) * to_body
     if not offset:
         return Twist2D()
-    heading, speed = offset / abs(offset), min(top_speed, braking_speed(abs(offset), edition))
+    heading, speed = offset / abs(offset), min(top_speed, braking_speed(abs(offset)))
     speed = min(speed, SIDESTEP_LIMIT / max(abs(heading.imag), 1e-9))
     if heading.real < 0:
         speed = min(speed, RETREAT_LIMIT / -heading.real)
@@ -86,9 +79,9 @@ def steer(
     return Twist2D(speed * heading.real, speed * heading.imag, _turn(cmath.phase(offset) + lead))
 
 
-def braking_speed(metres: float, edition: int) -> float:
+def braking_speed(metres: float) -> float:
     """Return the speed [m/s] of a body that is to stop after a distance."""
-    return LEAST_SPEED + (LATE_GAIN if ARRIVES_FACING.applies_in(edition) else GAIN) * metres
+    return LEAST_SPEED + BRAKING_GAIN * metres
 
 
 def final_turn(here: Pose2D, line: Sequence[complex], yaw: float) -> float | None:

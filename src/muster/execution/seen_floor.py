@@ -122,8 +122,6 @@ class SeenFloor:
     ahead: Ahead
     width_rad: float
     """Of the widest view that is centred on the body's heading."""
-    is_binding: bool
-    """The team's edition has invariant I23."""
     people: tuple[Pose2D, ...] = ()
     """Those whom the cameras see or remember, also in a team that calls them obstacles."""
     age_s: float = 0.0

@@ -21,7 +21,6 @@ from typing import Any, Protocol
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.core.editions import FIRST
 from muster.core.floor.messages import Carrying as Carrying
 from muster.core.loads import LastSeen
 from muster.core.progress.recovery import DEFAULT_TABLE
@@ -225,8 +224,6 @@ class BodyView:
     """Those of `people` and `neighbours` who have left the robot's view."""
     seen_floor: SeenFloor | None = None
     """Set on a robot that senses people only by cameras. The executor keeps it to that floor."""
-    edition: int = FIRST
-    """That of the robot's team file."""
 
 
 @quick_init
@@ -280,8 +277,8 @@ class SkillStep:
     """The load that `grip` is meant for. Without one, the hands close on the nearest load, and
     set down all that they hold."""
     final_yaw: float | None = None
-    """[rad] the heading that the skill wants at the end of `path`. From edition 2 on, the executor
-    may steer the last metre and turn the body meanwhile. The skill still finishes the turn."""
+    """[rad] the heading that the skill wants at the end of `path`. The executor may steer the last
+    metre and turn the body meanwhile. The skill still finishes the turn."""
 
     def waiting(self, wait: Wait) -> SkillStep:
         """This step with a wait, and with the activity that describes it."""

@@ -18,7 +18,6 @@ from collections.abc import Callable
 
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.execution.gate import is_in_place
-from muster.core.editions import ARRIVES_FACING
 from muster.core.floor.config import LAPSE_S
 from muster.core.types import Pose2D, separation
 from muster.execution.execution import Execution
@@ -153,7 +152,7 @@ class Steering:
             return step
         if things_ahead(view, line):
             return step
-        walk = steer(view.pose, line, view.top_speed, edition=view.edition)
+        walk = steer(view.pose, line, view.top_speed)
         return replace(step, command=Twist2D(walk.vx, walk.vy, turn))
 
     def _turn_on_route(
@@ -174,7 +173,7 @@ class Steering:
         """Return the rate at which the body turns on its way to the end of a step's path. It is
         None for a body that has to face where it walks."""
         parts, view = situation.parts, situation.view
-        if step.final_yaw is None or not ARRIVES_FACING.applies_in(view.edition):
+        if step.final_yaw is None:
             return None
         if view.ranges is not None and view.ranges.remembered is not None:
             self._has_blind_side |= len(view.ranges.remembered) > 0

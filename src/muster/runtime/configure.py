@@ -102,8 +102,6 @@ def coordinator_config(
         radio=RadioConfig(
             times.work_wait_s, times.load_wait_s, times.retreat_m, times.dead_spot_m
         ),
-        leave_keeps_floor=times.leave_keeps_floor,
-        edition=team.file_edition,
         people=_people(team, world),
         next_cron=next_cron,
         zones=world.one_at_a_time(),

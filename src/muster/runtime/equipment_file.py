@@ -18,7 +18,6 @@ from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, ConfigDict, Field, field_validator, model_validator
 
-from muster.core.editions import DROPS_STAY_COUNTED
 from muster.core.types import StationState
 from muster.runtime.files.call_entry import PARAMETER, references
 from muster.runtime.files.team_file import Team
@@ -247,10 +246,9 @@ class MappingEntry(Strict):
     """A node that the controller's program keeps changing."""
     life_s: float = Field(default=3.0, ge=1, le=600)
     """The station is `unknown` when that node has stood still for so long."""
-    senses_every_drop: bool = False
+    senses_every_drop: bool = True
     """Without `life`, a dropped load stays counted until `count` or `loads` changes, so that a
-    halted controller gets no second one. Turn it off if a load can leave unseen. The default is
-    `true` from edition 2 on."""
+    halted controller gets no second one. Turn it off if a load can leave unseen."""
     count: NodeId | None = None
     """A node with the number of loads, or a presence sensor."""
     loads: NodeId | None = None
@@ -321,15 +319,7 @@ def read_equipment(path: Path, team: Team | None = None) -> EquipmentFile:
     equipment = read_yaml(path, EquipmentFile)
     if mistakes := list(_mistakes(equipment, team)):
         raise file_error(path, mistakes)
-    if team is not None and DROPS_STAY_COUNTED.applies_in(team.edition):
-        stations = {name: _sensing_every_drop(one) for name, one in equipment.stations.items()}
-        return equipment.model_copy(update={'stations': stations})
     return equipment
-
-
-def _sensing_every_drop(entry: MappingEntry) -> MappingEntry:
-    is_open = entry.server and 'senses_every_drop' not in entry.model_fields_set
-    return entry.model_copy(update={'senses_every_drop': True}) if is_open else entry
 
 
 def unguarded_commands(equipment: EquipmentFile) -> Iterator[str]:
@@ -350,17 +340,6 @@ def unguarded_commands(equipment: EquipmentFile) -> Iterator[str]:
                 )
             if command.withdraw is None:
                 yield f'{at}: cannot withdraw a request, {waits}; add withdraw'
-
-
-def unwatched_counts(equipment: EquipmentFile) -> Iterator[str]:
-    """Name the stations whose count may stay the same because their controller has halted."""
-    for name, entry in equipment.stations.items():
-        is_decided = entry.life or 'senses_every_drop' in entry.model_fields_set
-        if (entry.count or entry.loads) and not is_decided:
-            yield (
-                f'stations.{name}: if its controller halts unnoticed, robots go on dropping loads '
-                'there; map `life`, or set `senses_every_drop`'
-            )
 
 
 def _mistakes(equipment: EquipmentFile, team: Team | None) -> Iterator[str]:

@@ -151,8 +151,7 @@ class GivenTeamRun(SimulatedRun):
     def _is_there(self, name: RobotId) -> bool:
         if self.has_crew or name not in self.robots:
             return True
-        stays = name in self.shared.dismissed and self.robots[name].config.leave_keeps_floor
-        return stays or super()._is_there(name)
+        return name in self.shared.dismissed or super()._is_there(name)
 
     def _play(self) -> None:
         while self.agenda.now < self.seconds and not self.is_over():

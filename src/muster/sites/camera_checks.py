@@ -16,7 +16,6 @@ from pathlib import Path
 
 import numpy as np
 
-from muster.core.editions import NEWEST, WALKS_WHERE_SEEN
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig
 from muster.core.floor.sight import inside, reach_m, view_speed
@@ -47,7 +46,6 @@ class Walker:
     body: FloorConfig = FloorConfig()  # noqa: RUF009
     people: PeopleConfig = PeopleConfig()  # noqa: RUF009
     top_speed: float = TOP_SPEED
-    edition: int = NEWEST
     fov_deg: tuple[float, float] | None = None
     """Of its simulated camera."""
 
@@ -60,7 +58,7 @@ class Walker:
         is_simulated = 'camera' in robot.model_fields_set
         top_speed = robot.max_speed or TOP_SPEED
         body = team.body_of(robot)
-        return cls(body, people, top_speed, team.edition, fov_deg if is_simulated else None)
+        return cls(body, people, top_speed, fov_deg if is_simulated else None)
 
 
 def views_of_team(team: Team, folder: Path) -> Iterator[CameraView]:
@@ -125,8 +123,6 @@ def view_of(
     summary += f'. With results {age_s:.2g} s old, this allows {speed:.2f} m/s'
     if walker.people.separation_m:
         summary += f' at a separation of {walker.people.separation_m:g} m'
-    elif speed < top_speed and not WALKS_WHERE_SEEN.applies_in(walker.edition):
-        summary += f', which the robot keeps to only from edition {WALKS_WHERE_SEEN.edition} on'
     if speed <= CREEP_SPEED:
         summary += '. That is no useful speed'
     corners = tuple((round(one.real, 2), round(one.imag, 2)) for one in seen)
@@ -134,15 +130,11 @@ def view_of(
     return CameraView(ladder.ladder, tuple(robots), corners, ahead_m, speed, summary, drawing)
 
 
-def slow_views(views: Sequence[CameraView], team: Team) -> Iterator[Finding]:
-    """Warn of robots whose best camera holds them to a creep. The note of the view suffices in
-    an edition that lets them walk faster."""
-    is_kept = WALKS_WHERE_SEEN.applies_in(team.edition) or (
-        team.people and team.people.config().distance_m
-    )
+def slow_views(views: Sequence[CameraView]) -> Iterator[Finding]:
+    """Warn of robots whose best camera holds them to a creep."""
     for view in views:
         best = max(one.speed for one in views if {*one.robots} & {*view.robots})
-        if best <= (CREEP_SPEED if is_kept else 0.0):
+        if best <= CREEP_SPEED:
             effect = f'only {view.speed:.2f} m/s' if view.speed else 'no walking'
             yield Finding(
                 Severity.WARNING,

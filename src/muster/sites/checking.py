@@ -71,7 +71,6 @@ from muster.runtime.equipment_file import (
     equipment_path,
     read_equipment,
     unguarded_commands,
-    unwatched_counts,
 )
 from muster.runtime.files.gait_file import load_gait
 from muster.runtime.files.health_file import read_health
@@ -85,7 +84,6 @@ from muster.runtime.files.yaml_file import read_yaml, with_lines
 from muster.runtime.squad_checks import squad_weaknesses, survived_losses
 from muster.sites.camera_view import CameraView
 from muster.sites.document import Element, read_document
-from muster.sites.edition_notes import edition_notes
 from muster.sites.loading import load_site
 from muster.sites.model_checks import model_mistakes
 from muster.sites.people_checks import check_people, people_notes
@@ -127,8 +125,6 @@ class FileReport:
     """Risks of valid settings, which fail no check."""
     survives: tuple[str, ...] = ()
     """Which losses a team survives, for each of its groups."""
-    edition_changes: tuple[str, ...] = ()
-    """What the newest edition would change for a team."""
     views: tuple[CameraView, ...] = ()
     """The floor that each camera ladder with a `mount` sees, and the speed that it allows."""
 
@@ -164,13 +160,12 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     findings: list[Finding] = []
     notes: list[str] = []
     survives: list[str] = []
-    changes: list[str] = []
     views: list[CameraView] = []
     try:
         if kind == 'scenario':
             _check_scenario(path, findings)
         elif kind == 'team':
-            _check_team(path, findings, notes, survives, changes)
+            _check_team(path, findings, notes, survives)
             findings += _check_views(path, kind, views)
         elif kind == 'robot model':
             findings += _check_model(path)
@@ -190,7 +185,7 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     except ConfigurationError as error:
         findings += findings_of(path, error)
     ordered = sorted(dict.fromkeys(findings), key=lambda one: one.severity is Severity.WARNING)
-    remarks = tuple(notes), tuple(survives), tuple(changes), tuple(views)
+    remarks = tuple(notes), tuple(survives), tuple(views)
     return FileReport(str(path), kind, tuple(ordered), *remarks)
 
 
@@ -235,7 +230,7 @@ def _fields_of(path: Path) -> set[str]:
 def _check_scenario(path: Path, findings: list[Finding]) -> None:
     team_file = find_config(read_yaml(path, Scenario).team, 'teams', beside=path.parent)
     try:
-        _check_team(team_file, findings, [], [], [])
+        _check_team(team_file, findings, [], [])
     except ConfigurationError as error:
         findings += findings_of(team_file, error)
     if any(finding.rule == BAD_NUMBER for finding in findings):
@@ -248,7 +243,7 @@ def _check_scenario(path: Path, findings: list[Finding]) -> None:
 
 
 def _check_team(
-    path: Path, findings: list[Finding], notes: list[str], survives: list[str], changes: list[str]
+    path: Path, findings: list[Finding], notes: list[str], survives: list[str]
 ) -> None:
     team = read_yaml(path, Team)
     for name in sorted({one.model for one in team.robots} - set(SHIPPED_MODELS)):
@@ -270,12 +265,9 @@ def _check_team(
     findings += _in(path, check_team(team, world))
     findings += _in(path, check_people(team, world, path.parent))
     notes += (*radio_notes(team, world), *people_notes(team, world))
-    changes += edition_notes(team)
-    if len(team.robots) > 1 and not team.coordination.leave_keeps_floor:
-        notes.append(
-            'after `muster leave`, teammates walk where that robot stands; take it off the floor '
-            'first, or set `coordination: {leave_keeps_floor: true}`'
-        )
+    for section, key in (team, 'edition'), (team.coordination, 'leave_keeps_floor'):
+        if key in section.model_fields_set:
+            notes.append(f'`{key}` has no effect, because the safe rules always apply; remove it')
     unsensed = [one.name for one in team.robots if 'is_holding' not in one.sensors]
     if unsensed and any(one.ros and one.ros.manages_loads for one in team.skills.values()):
         notes.append(
@@ -353,12 +345,11 @@ def _check_views(path: Path, kind: str, views: list[CameraView]) -> Iterator[Fin
     from muster.sites.camera_checks import slow_views, views_of_file, views_of_team
 
     views += views_of_team(team, path.parent) if team else views_of_file(path.name, path.parent)
-    yield from _in(path, slow_views(views, team) if team else ())
+    yield from _in(path, slow_views(views) if team else ())
 
 
 def _check_equipment(path: Path, notes: list[str], team: Team | None = None) -> list[Finding]:
     equipment = read_equipment(path, team)
-    notes += unwatched_counts(equipment)
     messages = unguarded_commands(equipment)
     return [Finding(Severity.WARNING, 'unguarded_command', one, str(path)) for one in messages]
 

@@ -4,9 +4,8 @@
 """The last steps to a goal: to stand on it and face the right way, not just near it.
 
 Walking ends within arm's length of a goal, in the direction of the walk. From there a body moves
-in all directions at once, slowly, stands still, and looks where it has come to rest; if that is
-not good enough it goes on. From edition 2 on, it keeps the pace of its walk, and waits only until
-it is at rest. One that need not face any way does not wait.
+in all directions at once, stands still, and looks where it has come to rest; if that is
+not good enough it goes on. One that need not face any way does not wait.
 
 `go_to`, `hold` and `inspect` succeed only within 0.25 m of their place. If the walk had to end
 further away, beside a partner or within Nav2's tolerance, the limit is that distance plus 0.1 m.
@@ -17,7 +16,6 @@ from __future__ import annotations
 
 import math
 
-from muster.core.editions import ARRIVES_FACING
 from muster.core.types import Pose2D
 from muster.execution.route_follower import TURN_GAIN, TURN_LIMIT, braking_speed
 from muster.execution.skills import BodyView, Twist2D
@@ -37,11 +35,9 @@ REST_M_S = 0.03
 """[m/s] below which a body that need not face any way has settled already."""
 REST_RAD_S = 0.05
 """[rad/s] likewise, for the turn of one that must."""
-GAIN, STRAIGHT_GAIN = 1.0, 2.0
-"""[1/s] for a body that also turns, and for one that need not."""
 SPEED = (0.12, 0.3)
 """[m/s] least and most: a humanoid steps on the spot when asked for less."""
-TURN = (0.25, 0.7)
+TURN = (0.25, TURN_LIMIT)
 """[rad/s] likewise."""
 STANDING = Twist2D()
 
@@ -64,9 +60,8 @@ class Arrival:
         dx, dy = self._goal.x - body.pose.x, self._goal.y - body.pose.y
         distance = math.hypot(dx, dy)
         turn = math.remainder(self._goal.yaw - body.pose.yaw, math.tau) if self._faces else 0.0
-        is_quick = ARRIVES_FACING.applies_in(body.edition)
         if self._stands_s is not None:
-            is_still = is_quick and abs(body.velocity.wz) < REST_RAD_S
+            is_still = abs(body.velocity.wz) < REST_RAD_S
             speed = math.hypot(body.velocity.vx, body.velocity.vy)
             is_at_rest = (is_still or not self._faces) and distance <= NEAR_M and speed < REST_M_S
             if body.now_s - self._stands_s < SETTLE_S and not is_at_rest:
@@ -76,14 +71,9 @@ class Arrival:
             self._stands_s = None
         if distance <= NEAR_M and abs(turn) <= NEAR_RAD:
             self._stands_s = body.now_s
-            return None if is_quick and not self._faces else STANDING
-        if is_quick:
-            speed = _within(braking_speed(distance, body.edition), SPEED)
-            rate = _within(TURN_GAIN * abs(turn), (TURN[0], TURN_LIMIT))
-        else:
-            speed = _within((GAIN if self._faces else STRAIGHT_GAIN) * distance, SPEED)
-            rate = _within(GAIN * abs(turn), TURN)
-        speed, rate = speed * (distance > NEAR_M), rate * (abs(turn) > NEAR_RAD)
+            return STANDING if self._faces else None
+        speed = _within(braking_speed(distance), SPEED) * (distance > NEAR_M)
+        rate = _within(TURN_GAIN * abs(turn), TURN) * (abs(turn) > NEAR_RAD)
         heading = math.atan2(dy, dx) - body.pose.yaw
         return Twist2D(
             speed * math.cos(heading), speed * math.sin(heading), math.copysign(rate, turn)

@@ -14,7 +14,6 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.core.editions import ARRIVES_FACING
 from muster.core.progress.checker import ApproachChecker
 from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
@@ -224,7 +223,7 @@ class Navigator:
                 obstacle = None
             if not self._plan(body):
                 return self._nowhere(f'no way leads to ({goal.x:.1f}, {goal.y:.1f})')
-        wanted = self._towards_carrot(here, has_company, body.edition)
+        wanted = self._towards_carrot(here, has_company)
         is_near = gap(here, goal) <= NEAR_GOAL_M
         hurry = self._impatience(body.now_s)
         goal_comfort_m = self._goal_comfort_m - self._avoidance.excess_m
@@ -433,7 +432,7 @@ class Navigator:
         legs = (here, *self._route)
         return sum(span(a, b) for a, b in itertools.pairwise(legs))
 
-    def _towards_carrot(self, here: Pose2D, keeps_right: bool, edition: int) -> Array:
+    def _towards_carrot(self, here: Pose2D, keeps_right: bool) -> Array:
         """The velocity wanted if nobody were there."""
         target = self._route[0]
         offset = np.array((target.x - here.x, target.y - here.y))
@@ -445,9 +444,7 @@ class Navigator:
                 offset = (offset + aside) * distance / float(np.hypot(*(offset + aside)))
         left_m = distance if self._rides_next() else self._remaining(here)
         left_m += self._run_out(here)
-        brakes_late = ARRIVES_FACING.applies_in(edition)
-        speed = braking_speed(left_m, edition) if brakes_late else APPROACH_GAIN * left_m
-        return offset / max(distance, 1e-6) * min(self._speed, speed)
+        return offset / max(distance, 1e-6) * min(self._speed, braking_speed(left_m))
 
     def _run_out(self, here: Pose2D) -> float:
         """[m] past the goal in which to brake, for a body that faces it and goes on that way."""

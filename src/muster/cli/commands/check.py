@@ -60,7 +60,7 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
                     name = click.format_filename(finding.file)
                     echo(f'{name}: {finding.severity.value}: {finding.message}')
             shown.update((Path(one.file).resolve(), one.message) for one in report.findings)
-            for note in (*report.notes, *report.survives, *report.edition_changes):
+            for note in (*report.notes, *report.survives):
                 click.echo(f'{click.format_filename(report.file)}: note: {note}', err=True)
             for view in report.views:
                 head = f'{click.format_filename(report.file)}: note: {view.summary}'

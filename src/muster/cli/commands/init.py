@@ -15,7 +15,6 @@ from pathlib import Path
 import click
 
 from muster.cli.terminal.output import echo, json_option
-from muster.core.editions import NEWEST
 from muster.core.types import ConfigurationError
 from muster.runtime.files.path_option import UserPath
 
@@ -50,8 +49,7 @@ def init(folder: Path, name: str | None, as_json: bool, job: str | None = None) 
     for template in sorted(templates.rglob('*.in')):
         parts = template.relative_to(templates).with_suffix('').parts
         path = folder.joinpath(*(name if one == 'package' else one for one in parts))
-        text = template.read_bytes().replace(b'@edition@', b'%d' % NEWEST)
-        files[path] = text.replace(b'@name@', name.encode())
+        files[path] = template.read_bytes().replace(b'@name@', name.encode())
     if there := [str(path) for path in files if path.exists() or path.is_symlink()]:
         raise ConfigurationError(
             f'{", ".join(there)} would be replaced, so nothing was written; name another folder'

@@ -17,10 +17,6 @@ TEAM_ALERTS = {
         'Fetch a robot that still stands there. Add an access point, or [mark the '
         'area](docs/reference/radio.md#marked-areas-and-lifts). Consider `retreat_m`',
     ),
-    'editions_differ': AlertKind(
-        'The team files of the members name different editions, so the team keeps its present one',
-        'Finish the [change of edition](docs/reference/upgrading.md#editions)',
-    ),
     'evacuation_incomplete': AlertKind(
         'Robots do not reach their evacuation places. It names each with the cause',
         'Resume, lift or carry away the robots that it names, or [mark '

@@ -88,7 +88,6 @@ KINDS = {
     'docking_ungated': IncidentKind('{name} cannot use its docking server'),
     'drifted': IncidentKind('{name} has moved under a stop', 'high'),
     'driver_fault': IncidentKind('{name} has trouble with its motion or its driver', 'high'),
-    'editions_differ': IncidentKind('The team files name different editions', 'low'),
     'evacuation_incomplete': IncidentKind('{name} cannot evacuate', 'critical'),
     'files_differ': IncidentKind('The robots have different files', 'low', is_shared=True),
     'files_unwritable': IncidentKind('{name} cannot store files'),

@@ -324,9 +324,6 @@ LEDGER_EVENTS = {
         data='`robots`',
         reach='squad',
     ),
-    'edition_changed': EventKind(
-        'leader', 'The files of all members name another edition, and the team now follows it'
-    ),
     'features_enabled': EventKind(
         'leader', 'Every robot has the ledger features in `detail`, and the team now uses them'
     ),

@@ -21,7 +21,7 @@ import msgspec
 
 from muster.core.allocation.config import AUCTION
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.effects import Effect, SwitchSite, Warn
+from muster.core.coordinator.base.effects import Effect, SwitchSite
 from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
@@ -228,11 +228,6 @@ class Coordinator:
     def leader_services(self) -> Services:
         """Those of its term; none unless this robot leads."""
         return self._leadership.services if self._leadership is not None else NO_SERVICES
-
-    @property
-    def leader_alerts(self) -> tuple[Warn, ...]:
-        """The team's alerts that this robot finds while it leads."""
-        return self._leadership.alerts if self._leadership is not None else ()
 
     # What drivers call
 

@@ -225,7 +225,6 @@ class Host:
             self._episodes = Episodes()
             return ()
         self.alerts.hear([self._webhook_alert.state, self._stray_alert.state])
-        self.alerts.hear(self._top_machine.leader_alerts)
         fallen: list[RobotId] = []
         if (traffic := self.traffic) is not None:
             if traffic.progress is not None and traffic.controller is not None:

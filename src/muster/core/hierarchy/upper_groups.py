@@ -473,4 +473,4 @@ class UpperGroups:
         if unit is None:
             floor.agent = None
         elif floor.agent is None:
-            floor.agent = Agent(unit, floor.group, floor.outbox, self.time, self.config.edition)
+            floor.agent = Agent(unit, floor.group, floor.outbox, self.time)

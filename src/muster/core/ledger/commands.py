@@ -743,7 +743,7 @@ class EnableFeatures(msgspec.Struct, frozen=True, tag='features'):
 
 
 class SetEdition(msgspec.Struct, frozen=True, tag='edition'):
-    """The team files of all members name this edition, so the team follows it from now on."""
+    """See `muster.core.ledger.safe_rules`."""
 
     edition: int
     at: float

@@ -30,7 +30,6 @@ from muster.core.ledger import (
     commands,
     controls,
     demand,
-    edition,
     floor,
     forgetting,
     help_requests,
@@ -40,6 +39,7 @@ from muster.core.ledger import (
     resources,
     robots,
     rollouts,
+    safe_rules,
     schedules,
     sites,
     task_section,
@@ -92,7 +92,7 @@ SECTIONS = (
     rollouts.SECTION,
     learning.SECTION,
     demand.SECTION,
-    edition.SECTION,
+    safe_rules.SECTION,
 )
 """Every kind of state that the ledger holds."""
 FIELDS = tuple(field for section in SECTIONS for field in section.fields)

@@ -83,8 +83,7 @@ class Summary(msgspec.Struct, frozen=True, array_like=True):
     """All robots that are present have `Feature.SQUADS`."""
     waits: dict[TaskId, float] = {}
     """[s] for which the unit is to keep these tasks if it falls silent."""
-    editions: tuple[int, ...] = ()
-    """The editions that the team files of its robots name; empty while one is unknown."""
+    # Release 0.7 sends a tuple of numbers in the next position, which decoding skips.
 
 
 class Stage(enum.IntEnum):

@@ -220,15 +220,13 @@ ROWS = (
         cli=Cli(
             'leave',
             '{robot} leaves the team: `muster status` shows it until it has left. '
-            'Take it out of the way first, unless `leave_keeps_floor` is on',
+            'Its floor stays held until `muster floor clear {robot}`',
             'Remove ROBOT from the team.\n\n'
             'The robot finishes its current task, returns the others and takes no new ones. It is '
             'then removed from the roster: you can switch it off, and another robot can join '
             'under its name. A robot that is permanently lost is removed as soon as its tasks '
             'have been released.\n\n'
-            'With `leave_keeps_floor`, which is on from edition 2, its floor stays held until '
-            '`muster floor clear`. Otherwise the others can walk into it: take it off the floor '
-            'first, or hold the team until you have.',
+            'Its floor stays held until you have taken it away and run `muster floor clear`.',
             'robot leave',
         ),
     ),

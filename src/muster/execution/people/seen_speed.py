@@ -3,13 +3,13 @@
 
 """Holds a body to the floor that its cameras and its laser scanner have shown (invariant I23).
 
-With I23, a body walks only so fast that it can stop within seen floor, and elsewhere creeps.
+A body walks only so fast that it can stop within seen floor, and elsewhere creeps.
 Turning stays free.
 
-In every edition, a body creeps ahead while no camera shows the way. It stands once it has left the
-floor that it has seen, except on the last steps up to something that it faces. It also stands once
-its cameras have looked elsewhere for longer than a glance. While it holds a load, a scanner may
-show the way in their place.
+A body creeps ahead while no camera shows the way. It stands once it has left the floor that it has
+seen, except on the last steps up to something that it faces. It also stands once its cameras have
+looked elsewhere for longer than a glance. While it holds a load, a scanner may show the way in
+their place.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def seen_speed(command: Twist2D, here: Pose2D, seen: SeenFloor, body: FloorConfi
     is_blind = seen.ahead is not Ahead.SHOWN and velocity.real > FORWARD * speed
     if is_blind and seen.is_turned_away:
         return 0.0
-    if not is_blind and (speed <= CREEP_SPEED or not seen.is_binding):
+    if not is_blind and speed <= CREEP_SPEED:
         return speed
     heading = velocity / speed * cmath.rect(1.0, here.yaw + command.wz * body.reaction_s / 2)
     is_seen = partial(shown_by, seen.views, scanned=seen.scanned)

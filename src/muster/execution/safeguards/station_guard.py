@@ -8,7 +8,7 @@ it must work at another station, it reports that and ends without using a retry.
 claims that station for the next attempt. It also ends if it sees that its destination is full, or
 lacks its container.
 
-The ledger knows nothing of the hands of any other skill, unless the step names its `station`.
+Any other skill of one robot grips at a station only if its step names that as its `station`.
 """
 
 from __future__ import annotations
@@ -37,7 +37,6 @@ from muster.execution.authority import Authority
 from muster.execution.execution import Execution
 from muster.execution.safeguards.load_tracker import (
     OWN_M,
-    WITH_LOAD_M,
     LoadTracker,
     hands_of,
     loads_in_sight,
@@ -52,7 +51,6 @@ LOOK_S = 5.0
 """[s] for which a robot looks for a container."""
 BRAKING_S = 1.0
 """[s] of its present velocity that a body may still cover while its hands open."""
-MOST_NAMES = 4096
 
 
 class StationGuard:
@@ -78,8 +76,6 @@ class StationGuard:
         self._left_behind = ''
         """The station of the newest grasp, until the robot has carried its load clear of it."""
         self._was_away = False
-        self._recognised: dict[str, None] = {}
-        """The loads that the robot has seen at its work."""
         self._hindered_since = math.inf
         self._success: SkillStep | None = None
         """The last step of a skill that has ended, until the robot sees the container."""
@@ -160,9 +156,6 @@ class StationGuard:
             self._note_remains(work, view)
         if work.spec.kind not in MOVERS or work.running:
             return None
-        if not view.objects.keys() <= self._recognised.keys():
-            names = self._recognised | dict.fromkeys(view.objects)
-            self._recognised = dict.fromkeys([*names][-MOST_NAMES:])
         if view.is_holding:
             self._note_contents(view)
         elif self._target:
@@ -222,22 +215,16 @@ class StationGuard:
         return None
 
     def _lacks_container(self, box: str, goal: Pose2D, view: BodyView) -> bool:
-        """Some robots recognise their parts, but no container."""
         at = view.objects.get(box)
-        can_tell = self._rules.is_strict or self._access.is_recognisable or box in self._recognised
-        return can_tell and (at is None or separation(at, goal) > LIES_AT_M)
+        return at is None or separation(at, goal) > LIES_AT_M
 
     def _obstacles_at(self, station: str, view: BodyView) -> list[str]:
         """Return the loads that the robot sees in a station, if they fill it."""
-        access, places, tracker = self._access, self._tracker.places, self._tracker
+        places, tracker = self._tracker.places, self._tracker
         capacity = self._rules.stations.get(station)
         if capacity is None or station not in places:
             return []
         lying = [one for one in self._lying_in(station, view) if one not in self._contents]
-        if not (self._rules.is_strict or set(access.removed).isdisjoint(lying)):
-            return []  # What the station no longer counts stays in sight here.
-        if not self._rules.is_strict:  # They may be a tote and its parts.
-            lying = _one_of_each_heap(lying, view.objects)
         # Its own load may be among them, if it has no name and was never seen elsewhere.
         is_own_seen = not (view.held or tracker.holds_named_load or self._was_away)
         return sorted(lying) if len(lying) - is_own_seen >= capacity else []
@@ -359,7 +346,7 @@ class StationGuard:
             return replace(self._bar(work, event, station), grip=None)
         if kind in (WALK, DRIVE) or step.path:
             return replace(step, grip=None)
-        if self._rules.is_strict and work.spec.robots_needed == 1:
+        if work.spec.robots_needed == 1:
             detail = f'{kind} grips at {station}: make it a step with `station: {station}`'
             return _ended(work, Outcome.TASK_FAILED, detail, Trouble.NOT_POSSIBLE)
         if station in self._rules.busy:
@@ -402,14 +389,6 @@ def _after_braking(hands: Pose2D, view: BodyView) -> Pose2D:
 def _on_level(at: Pose2D, here: Pose2D) -> Pose2D:
     """A stop that is given by coordinates may name no level."""
     return at if at.level else Pose2D(at.x, at.y, at.yaw, here.level)
-
-
-def _one_of_each_heap(names: list[str], seen: Mapping[str, Pose2D]) -> list[str]:
-    firsts: list[str] = []
-    for name in sorted(names):
-        if all(separation(seen[name], seen[other]) > WITH_LOAD_M for other in firsts):
-            firsts.append(name)
-    return firsts
 
 
 def _is_beside_teammate(at: Pose2D, view: BodyView) -> bool:

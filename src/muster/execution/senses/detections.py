@@ -22,7 +22,6 @@ import dataclasses
 import math
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from muster.core.editions import WALKS_WHERE_SEEN
 from muster.core.health.handicaps import Handicap
 from muster.core.health.stamp_age import OTHER_CLOCK, StampAge
 from muster.core.people_reading import PeopleReading, SeenPerson
@@ -153,7 +152,6 @@ class Detections:
             bool(self._cameras)
             and self._tells_people
             and not (self.watches[PEOPLE].is_expected or self._around.people.separation_m)
-            and WALKS_WHERE_SEEN.applies_in(self._setup.edition())
         )
 
     def forget(self) -> None:
@@ -246,14 +244,11 @@ class Detections:
         if not (name in self._cameras and odometry.was_heard and is_finite):
             return
         camera, watch = self._cameras[name], self.watches[name]
-        # Without I23, pictures that may only have a late clock slow the robot, and do not stop it.
-        is_binding = WALKS_WHERE_SEEN.applies_in(self._setup.edition())
-        may_be_clock = reading.is_delay_unknown and not is_binding
-        if not watch.hear(reading, now, stamp_s, odometry.clocks(now), sent_s, may_be_clock):
+        if not watch.hear(reading, now, stamp_s, odometry.clocks(now), sent_s):
             return
         robot = odometry.pose_before(watch.age_s)
         if reading.is_delay_unknown:
-            oldest_s = watch.age_s + max(watch.max_age_s, watch.excused_s)
+            oldest_s = watch.age_s + watch.max_age_s
             walked_m = separation(robot, odometry.pose_before(oldest_s))
             nearer = tuple(_nearer(one, walked_m) for one in reading.people)
             reading = dataclasses.replace(reading, people=nearer)
@@ -388,9 +383,6 @@ class Detections:
         """None unless cameras are the robot's only sense of people."""
         if not self._cameras or self.watches[PEOPLE].is_expected:
             return None
-        is_binding = WALKS_WHERE_SEEN.applies_in(self._setup.edition())
-        if not (is_binding or self._tells_people) and NEIGHBOURS in self._bodies:
-            return None  # In such a team, the driver of `neighbours` reports people too.
         now, cameras = self._setup.time(), self._cameras.values()
         views = sorted((x for one in cameras for x in one.views(now)), key=lambda x: -x.taken_at)
         newest = tuple(one.newest for one in cameras if one.newest is not None)
@@ -399,9 +391,7 @@ class Detections:
         age_s = max((now - one.taken_at for one in newest), default=0.0)
         is_away = all(now - one.averted_since > GLANCE_S for one in cameras)
         ahead, scanned = self._ahead, self._scanned
-        return SeenFloor(
-            tuple(views), newest, ahead, width_rad, is_binding, people, age_s, is_away, scanned
-        )
+        return SeenFloor(tuple(views), newest, ahead, width_rad, people, age_s, is_away, scanned)
 
     @property
     def _ahead(self) -> Ahead:

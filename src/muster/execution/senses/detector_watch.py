@@ -53,8 +53,6 @@ class DetectorWatch:
         """It is expected from its first message on."""
         self.max_age_s = 0.0
         """[s] for which a picture counts, where a ladder states that."""
-        self.excused_s = 0.0
-        """[s] of a picture's age that are put down to its camera's clock."""
         self.age = StampAge()
         self.age_s = 0.0
         """[s] of the newest message when it arrived."""
@@ -69,17 +67,13 @@ class DetectorWatch:
         stamp_s: float | None = None,
         clocks: Sequence[float] = (),
         sent_s: float = 0.0,
-        may_be_clock: bool = False,
     ) -> bool:
         """Note a valid message, and return whether it is new. A reading is false if nothing is
-        detected. `clocks` and `sent_s` are as for `StampAge`. With `may_be_clock`, a steady delay
-        of some seconds does not count towards the age."""
+        detected. `clocks` and `sent_s` are as for `StampAge`."""
         if stamp_s is not None:
             if self._stamps.repeats(stamp_s, reading):
                 return False
             age_s = self.age.age_s(stamp_s, now, *clocks, sent_s=sent_s)
-            self.excused_s = self.age.doubt_s(self.max_age_s) if may_be_clock else 0.0
-            age_s -= self.excused_s
             if age_s > self.age_s:
                 self._grows_since, self._growths = min(self._grows_since, now), self._growths + 1
             else:

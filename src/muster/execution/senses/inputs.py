@@ -8,8 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.core.editions import DELAY_COUNTS, FIRST
-from muster.core.health.stamp_age import AHEAD_S, StampAge
+from muster.core.health.stamp_age import StampAge
 
 ODOMETRY, BATTERY, IS_HOLDING = 'odom', 'battery', 'is_holding'
 NEIGHBOURS, PEOPLE, OBJECTS, SIGHTINGS = 'neighbours', 'people', 'objects', 'sightings'
@@ -36,8 +35,6 @@ class Setup:
     """Names an input for a person who is to repair it."""
     has_source: Callable[[str], bool] = lambda name: True
     """Whether the robot has a driver for an input, even if that is silent."""
-    edition: Callable[[], int] = lambda: FIRST
-    """Of the team file."""
 
 
 class Stamps:
@@ -65,22 +62,13 @@ class Delay:
     """Tells how late the readings of the odometry or of a range sensor are.
 
     A delay that has always been there cannot be told from a clock that is behind, so only the
-    growth beyond the quickest reading counts. Before `DELAY_COUNTS`, it counts only where nothing
-    else explains it, because a robot that walks by an old pose hits others.
+    growth beyond the quickest reading counts.
     """
 
     def __init__(self, setup: Setup) -> None:
         self._setup, self._age = setup, StampAge()
-        self._growth = StampAge()
-        """Knows no date, so setting the robot's clock adds nothing to it."""
 
     def of(self, stamp_s: float, now: float) -> float:
         """Take a reading, and return by how much it is late [s]."""
         age_s = self._age.age_s(stamp_s, now, self._setup.node_time())
-        late_s = max(age_s - self._age.least_s, 0.0)
-        if DELAY_COUNTS.applies_in(self._setup.edition()):
-            return late_s
-        late_s = min(late_s, self._growth.age_s(stamp_s, now))
-        # The stamps of another clock may just run slower, as those of a simulator do.
-        is_own_clock = not self._age.problem and self._age.least_s <= AHEAD_S
-        return late_s if is_own_clock and late_s > AHEAD_S else 0.0
+        return max(age_s - self._age.least_s, 0.0)

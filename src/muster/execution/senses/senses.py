@@ -257,7 +257,6 @@ class Senses:
             people=seen.people(silent),
             remembered=seen.remembered(),
             seen_floor=seen.seen_floor(),
-            edition=setup.edition(),
         )
 
     def report(self, flaw: str) -> RobotReport:

@@ -17,7 +17,6 @@ from rclpy.lifecycle import LifecycleNode
 from sensor_msgs.msg import BatteryState, Temperature
 from std_msgs.msg import Bool, String
 
-from muster.core.editions import FIRST
 from muster.core.types import Pose2D
 from muster.execution.senses.inputs import Setup
 from muster.execution.senses.senses import Senses
@@ -70,8 +69,6 @@ class Body(Senses):
         self.localisation = Localisation(
             node, node.get_namespace(), self.time, map_frame, transform_timeout_s, fuse.guard
         )
-        self.edition = FIRST
-        """Of the team file, once that is known."""
         setup = Setup(
             self.time,
             WorkTime(node).now,
@@ -79,7 +76,6 @@ class Body(Senses):
             sensing_timeout_s,
             node.resolve_topic_name,
             self._has_source,
-            lambda: self.edition,
         )
         topics = partial(DetectorTopics, node, self.localisation, levels, fuse.guard)
         super().__init__(setup, level, levels, topics)

@@ -187,7 +187,6 @@ class SkillsNode(PollingNode):
 
     def expect_inputs(self, team: Team, team_file: Path, robot: str, *nodes: Node) -> None:
         """Require the sensors and ladders of the team file, and watch other nodes' inputs too."""
-        self._body.edition = team.edition
         self._inputs.require(team.robot(robot).sensors)
         are_own = any(one.ros and one.ros.manages_loads for one in team.skills.values())
         self._body.describe_hands(capacity_of(team.robot(robot).quantities), are_own)

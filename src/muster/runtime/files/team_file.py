@@ -15,12 +15,11 @@ from collections.abc import Iterator
 from dataclasses import asdict
 from functools import cache
 from pathlib import Path
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, ClassVar, Literal
 
 from pydantic import AfterValidator, ConfigDict, Field, model_validator
 
 from muster.core.allocation.config import AUCTION
-from muster.core.editions import FIRST, FileEdition
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PeopleConfig
 from muster.core.hierarchy.base.plan import MOST_UNITS, voters_above
@@ -37,7 +36,6 @@ from muster.core.squads.forming import form_squads
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
 from muster.runtime.files.call_entry import CallEntry
-from muster.runtime.files.edition import Edition, take_defaults, unstated_settings
 from muster.runtime.files.jobs.station_entry import StationEntry, station_mistakes
 from muster.runtime.files.lane_delays import lane_delays
 from muster.runtime.files.member_entry import MemberEntry, RobotName, shared_addresses
@@ -376,10 +374,8 @@ class Coordination(Strict):
     20. It hears no stop meanwhile, and robots follow each other less closely."""
     dead_spot_m: float = Field(default=RadioConfig.dead_spot_m, ge=0, le=10)
     """The radius that robots keep from a dead spot, at most 10; 0 lets them pass."""
-    leave_keeps_floor: bool = False
-    """A robot that [has left the team](docs/guides/maintenance.md#remove-or-replace-a-robot) keeps
-    its floor until `muster floor clear`. Otherwise its teammates walk where it stood. The default
-    is `true` from edition 2 on."""
+    leave_keeps_floor: bool = True
+    """Has no effect, and can be removed. A robot that has left always keeps its floor."""
 
     @model_validator(mode='before')
     @classmethod
@@ -465,9 +461,8 @@ class BetweenSquads(Strict):
     keep_partners: bool = False
     """Automatic squads have up to `most_robots`, and keep robots with rare capabilities together.
     Change it only before the first start, or while the team has one squad."""
-    least_voters: Literal[5, 7] = 5
-    """Voters of a parent group, as far as it has members. A running team may raise it. The
-    default is 7 from edition 2 on."""
+    least_voters: Literal[5, 7] = 7
+    """Voters of a parent group, as far as it has members. A running team may raise it."""
 
     @property
     def sizes(self) -> SizeLimits:
@@ -549,11 +544,12 @@ def _in_order(times: dict[str, dict[str, float]]) -> dict[str, dict[str, float]]
 class Team(Strict):
     """A team file."""
 
+    refuses_bare_keys: ClassVar[bool] = True
+
     team: str = RobotName
     """Team name: lower case, digits and underscores. Envelopes of other teams are dropped."""
-    edition: Edition = FIRST
-    """The [edition](docs/reference/upgrading.md#editions) whose defaults and rules the team
-    follows."""
+    edition: Any = None
+    """Has no effect, and can be removed."""
     world: str
     """World file: a name, or a path relative to the team file."""
     network: Literal['localhost', 'subnet'] = 'localhost'
@@ -618,16 +614,6 @@ class Team(Strict):
     share_models: bool = False
     """The robots of a squad [share](docs/reference/inference.md#sharing-between-robots) those
     ladders."""
-
-    @model_validator(mode='after')
-    def _take_defaults_of_edition(self) -> Team:
-        take_defaults(self, self.edition)
-        return self
-
-    @property
-    def file_edition(self) -> FileEdition:
-        """The edition, with the settings that the file leaves to it."""
-        return FileEdition(self.edition, unstated_settings(self))
 
     @model_validator(mode='after')
     def _entries_go_together(self) -> Team:

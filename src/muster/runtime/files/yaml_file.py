@@ -14,7 +14,6 @@ from typing import Any, TypeVar
 from pydantic import BaseModel, ConfigDict, ValidationError
 
 from muster.core import formats
-from muster.core.editions import BARE_KEYS_REFUSED, FIRST
 from muster.core.types import ConfigurationError
 from muster.runtime.files.limits import MAX_DEPTH, MAX_ITEMS, MAX_MISTAKES
 from muster.runtime.files.model_messages import mistakes_of, wrong_kind
@@ -86,7 +85,7 @@ def read_yaml(path: Path, model: type[Model]) -> Model:
     except ValidationError as error:
         mistakes = mistakes_of(error, given, model) | notes.mistakes
     else:
-        _judge_bare_keys(notes, getattr(result, 'edition', FIRST))
+        _judge_bare_keys(notes, getattr(model, 'refuses_bare_keys', False))
         mistakes = notes.mistakes
     if repeated or mistakes:
         lines = _listed(path, _sentences(mistakes), document.text)
@@ -96,10 +95,10 @@ def read_yaml(path: Path, model: type[Model]) -> Model:
     return result
 
 
-def _judge_bare_keys(notes: Notes, edition: int) -> None:
+def _judge_bare_keys(notes: Notes, is_refused: bool) -> None:
     """YAML reads such a key as null, which switches an optional section or limit off."""
     for location, remedy in notes.bare_keys.items():
-        if BARE_KEYS_REFUSED.applies_in(edition):
+        if is_refused:
             notes.mistakes[location] = f'has no value; {remedy}'
         else:
             notes.warnings[location] = f'has no value, so it is not set; {remedy}'

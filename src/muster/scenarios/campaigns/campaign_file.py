@@ -49,7 +49,7 @@ OF_QUEUE = frozenset(
 """Metrics that grow with the length of the run under overload."""
 HOPELESS_BACKLOG = 150
 """Tasks that must wait before a search ends a run early."""
-EARLIER_RELEASES = ('0.6.0', '0.5.0', '0.4.0', '0.3.0', '0.2.0')
+EARLIER_RELEASES = ('0.7.0', '0.6.0', '0.5.0', '0.4.0', '0.3.0', '0.2.0')
 """Whose results can still be reported."""
 WARMUP = 0.2
 """Share of `duration_s` that is not measured, unless the file says otherwise."""

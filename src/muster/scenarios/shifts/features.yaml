@@ -365,7 +365,6 @@ shutdown: {events: [{request: shutdown, when: $moment}]}
 dismissal:
   share: 0.1
   robots: 3
-  team: {coordination: {leave_keeps_floor: $coin}}
   events: [{request: leave, robot: robot_2}, {any: [null, {at: 70, order: {kind: go_to, stops: [$a], robot: robot_2}}]}]
 pauses: {events: [{request: {any: [pause, hold, pause_robot, send_home]}}]}
 changed orders: {share: 0.25, events: [{request: {any: [cancel, amend, take_back, interrupt]}}]}

@@ -35,7 +35,6 @@ from typing import Any
 import msgspec
 
 from muster.client.models import MissionModel, TaskModel
-from muster.core.editions import NEW_DEFAULTS, RELEASES
 from muster.core.operations.table import OPERATIONS
 from muster.runtime.allocators import SHIPPED
 from muster.scenarios.shifts.features import BASICS, FEATURES, LABEL, features_of
@@ -61,14 +60,6 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
     return Draft(seed, robots, seconds).shift
 
 
-def _draw_edition(seed: int, team: dict[str, Any]) -> None:
-    """Give a team file its edition, and leave to it the settings that have its defaults."""
-    edition = team['edition'] = random.Random(f'{seed}/shift/edition').choice(list(RELEASES))
-    for row in NEW_DEFAULTS:
-        if team.get(row.section, {}).get(row.key) == row.default_in(edition):
-            del team[row.section][row.key]
-
-
 class Draft:
     """Draws one shift."""
 
@@ -91,7 +82,6 @@ class Draft:
         team = self._column(
             'team', {'team': 'simulated', 'world': 'world.yaml', 'robots': entries}
         )
-        _draw_edition(seed, team)
         vehicles = {}
         for entry in team.get('vda5050', {}).get('vehicles', ()):
             vehicles[CART], entry['dialect'] = with_habits(rng, VehicleSetup())

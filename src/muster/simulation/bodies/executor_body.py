@@ -31,7 +31,6 @@ from muster.core.coordinator.base.effects import (
 )
 from muster.core.coordinator.base.events import Event, FloorRequested, SkillEnded, SkillProgressed
 from muster.core.coordinator.execution.unloading import LET_GO
-from muster.core.editions import SIMULATED_LIMITS
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskId, TaskSpec
 from muster.execution.authority import Authority
@@ -66,8 +65,6 @@ from muster.simulation.referees.traffic import TrafficReferee
 LIMITS = Limits(sensing_timeout_s=1.0, coordinator_timeout_s=1.0)
 """The defaults of the skills node."""
 SETTINGS = Settings(lambda: LIMITS, lambda: LEAST_BATTERY, lambda: MOTION_TIMEOUT_S)
-LENIENT = Settings(lambda: LIMITS, least_battery=lambda: 0.0, motion_timeout_s=lambda: math.inf)
-"""Before `SIMULATED_LIMITS`, a body works until its battery is empty, and may ignore commands."""
 ALERTS_S = 1.0
 """[s] between two checks for alerts about the inputs."""
 PERIOD_S = 0.1
@@ -265,8 +262,7 @@ class ExecutorBody(SimulatedBody):
         self._alerts = InputAlerts(self.robot, self._senses)
         self._senses.locator = Locator(self._senses.setup.time, self._saved_fix)
         self._senses.follow_site(self._terrain.world)
-        settings = SETTINGS if SIMULATED_LIMITS.applies_in(config.edition.number) else LENIENT
-        self.controller = BodyController(self.robot, self.executor, self._senses, settings)
+        self.controller = BodyController(self.robot, self.executor, self._senses, SETTINGS)
         self.controller.open()
         self._follow_brake()
         self._silent_since = None
@@ -317,12 +313,12 @@ class ExecutorBody(SimulatedBody):
     # The readings
 
     def _setup(self, has_source: Callable[[str], bool] = lambda name: True) -> Setup:
-        agenda, edition = self._agenda, self._config.edition.number
+        agenda = self._agenda
 
         def now() -> float:
             return agenda.now
 
-        return Setup(now, now, now, has_source=has_source, edition=lambda: edition)
+        return Setup(now, now, now, has_source=has_source)
 
     def _read_body(self, is_new: bool = True) -> None:
         """Send what the body tells of itself. Most reports follow a step at the same moment, when

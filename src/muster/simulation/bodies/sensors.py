@@ -19,7 +19,6 @@ from typing import Any
 
 import numpy as np
 
-from muster.core.editions import SIMULATED_LIMITS
 from muster.core.floor.people import PeopleConfig
 from muster.core.types import Pose2D, RobotId, separation
 from muster.execution.safeguards.range_memory import Cloud, Mask
@@ -111,11 +110,9 @@ class Sensors:
         if self.camera is not None:
             self.camera.connect(senses.detections)
         terrain, has_people = self._terrain, sources[1] or self.camera is not None
-        # Before `SIMULATED_LIMITS`, a robot without a source of people stands, but is fit.
-        is_judged = has_people or SIMULATED_LIMITS.applies_in(senses.setup.edition())
-        if terrain.stated is not None and is_judged:
+        if terrain.stated is not None:
             senses.expect_people(terrain.stated, terrain.world)
-        self.lacks_people = is_judged and not has_people and _keeps_separation(terrain)
+        self.lacks_people = not has_people and _keeps_separation(terrain)
 
     def detect(self, now: float, is_needed: bool, can_see: bool) -> None:
         """Send a reading of each detector. Unless they are needed, they report only people and

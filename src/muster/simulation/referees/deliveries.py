@@ -8,8 +8,7 @@ that robots report of loads.
 
 A load that a robot holds is not delivered, nor is one in a container that a robot holds. A drop
 with `into` must leave its load inside that container. A command that takes a load from a robot
-must find one in its hands. In edition 1, perception need not know containers, so a robot whose
-process has never had the container in sight during such a drop may assume it.
+must find one in its hands.
 """
 
 from __future__ import annotations
@@ -22,7 +21,6 @@ from fnmatch import fnmatchcase
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask
-from muster.core.editions import STRICT_HANDS
 from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
@@ -33,7 +31,6 @@ from muster.core.loads import (
     HANDLING,
     LIES_AT_M,
     PICK,
-    access_in,
     delivered_by,
     open_picks,
 )
@@ -43,7 +40,6 @@ from muster.execution.skills import SkillStep
 from muster.invariants.deliveries import LoadState, ordered_load, own_loads
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.referees.checker import Checker, Report, Run, poses_of
-from muster.simulation.referees.exemptions import Exemption
 
 ASTRAY_M = 3.0
 """[m] from its source at which a load was carried off, and not just caught by mistake."""
@@ -83,8 +79,6 @@ class DeliveryChecker(Checker):
         self._received_at: dict[str, Pose2D] = {}
         """Where a person has taken each load from a robot's hands, or from where it was put."""
         self._last_task: dict[RobotId, TaskId] = {}
-        self._sightings: dict[tuple[RobotId, str], object] = {}
-        """The process in which a robot has last seen a container."""
         self._commands: dict[str, int] = {}
         """The number of each station's newest command."""
 
@@ -106,11 +100,6 @@ class DeliveryChecker(Checker):
     def began(self, robot: RobotId, start: StartTask) -> None:
         if start.spec.kind in (PICK, CARRY):
             self._last_task[robot] = start.task_id
-
-    def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
-        box = access_in(work.spec.parameters).container if work.spec.kind == DROP else ''
-        if box and box in self._parcels.seen_from(body.pose):
-            self._sightings[body.robot, box] = body.controller
 
     def decided(self, command: Command | None, ledger: Ledger) -> None:
         for name, station in ledger.stations.items() if self._tasks else ():
@@ -227,17 +216,7 @@ class DeliveryChecker(Checker):
             is_inside = parcels.lies_within(box, goal, LIES_AT_M + self._run.pose_error_m)
         else:
             is_inside = box not in self._moved_by
-        if is_inside or self._may_assume(body, box):
-            return ''
-        return f'{name} is not inside {box}'
-
-    def _may_assume(self, body: KinematicBody, box: str) -> bool:
-        is_strict = STRICT_HANDS.applies_in(self._run.robots[body.robot].config.edition.number)
-        if is_strict or self._sightings.get((body.robot, box)) is body.controller:
-            return False
-        if (crowd := self._run.traffic.crowd) is not None:
-            crowd.exemptions[Exemption.CONTAINER_ASSUMED] += 1
-        return True
+        return '' if is_inside else f'{name} is not inside {box}'
 
     def _is_abandoned(self, task: Task, name: str) -> bool:
         parcels = self._parcels

@@ -26,7 +26,6 @@ from muster.core.stations import StationCommand
 from muster.core.types import (
     ClearFloor,
     Confirm,
-    Leave,
     Outcome,
     ReportCommand,
     Request,
@@ -86,10 +85,8 @@ class MachineChecker(Checker):
             self._running.discard(request.name)
         elif isinstance(request, Confirm):
             self._running -= {k for k, x in self._open.items() if x.task_id == request.task_id}
-        elif isinstance(request, ClearFloor | Leave) and request.robot in self._unfinished:
-            config = self._run.robots[request.robot].config
-            if isinstance(request, ClearFloor) or not config.leave_keeps_floor:
-                del self._unfinished[request.robot]
+        elif isinstance(request, ClearFloor):
+            self._unfinished.pop(request.robot, None)
 
     def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
         if body.robot in self._unfinished and not self._remains(body):

@@ -6,16 +6,13 @@
 1. A step without a stop begins where the step before it ended, or at that step's last stop.
 2. Work on the spot goes on where it began, unless its own skill walks away.
 
-Both hold after a person has driven the body. In edition 1, that person chooses a new place, except
-for a pick, a drop or a step at a station.
+Both hold after a person has driven the body.
 """
 
 from __future__ import annotations
 
 from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE
 from muster.core.coordinator.base.effects import StartTask
-from muster.core.coordinator.execution.help import needs_its_place
-from muster.core.editions import RETURNS_AFTER_DRIVING
 from muster.core.types import Outcome, Pose2D, RobotId, TaskId, separation
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
@@ -35,7 +32,6 @@ class PlaceChecker(Checker):
         """By task: the step with stops that was ended last, and where the next may begin."""
         self._spots: dict[RobotId, tuple[StartTask, Pose2D | None]] = {}
         """By robot: its work, and where it does that if it does not walk."""
-        self._placed_by_hand: set[TaskId] = set()
 
     def proper_spot(self, body: KinematicBody, task_id: TaskId, index: int) -> Pose2D:
         """Return where a step without a stop belongs: the body's own pose if that will do."""
@@ -45,8 +41,7 @@ class PlaceChecker(Checker):
         task = self._run.ledger.tasks.get(task_id)
         if task is None or any(ended + 1 < x.restart_from <= index + 1 for x in task.spec.steps):
             return body.pose  # The mission lets another robot begin here, wherever that stands.
-        is_free = not any(map(needs_its_place, task.spec.steps[index : index + 1]))
-        return body.pose if is_free and task_id in self._placed_by_hand else spots[0]
+        return spots[0]
 
     def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
         spec = work.spec
@@ -77,11 +72,8 @@ class PlaceChecker(Checker):
     def work_ended(self, body: KinematicBody, work: StartTask, last: SkillStep) -> None:
         spec, task_id = work.spec, work.task_id
         if spec.kind == DRIVE or AFTER_DRIVING in spec.labels:
-            edition = self._run.robots[body.robot].config.edition.number
-            if not RETURNS_AFTER_DRIVING.applies_in(edition):
-                self._placed_by_hand.add(task_id)
-        elif spec.stops:
-            self._placed_by_hand.discard(task_id)
+            return
+        if spec.stops:
             self._ends[task_id] = spec.first_step, [body.pose, *poses_of(spec.stops[-1:], body)]
         elif task_id in self._ends and body.watch.has_walked:
             self._ends[task_id][1].insert(0, body.pose)

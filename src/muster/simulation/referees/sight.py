@@ -13,7 +13,6 @@ from __future__ import annotations
 import cmath
 import math
 
-from muster.core.editions import WALKS_WHERE_SEEN
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M
 from muster.core.floor.sight import SEEN_S
@@ -32,12 +31,7 @@ STEP_S = 0.4
 
 def judged_bodies(run: Run) -> list[KinematicBody]:
     """Return the bodies that I23 binds."""
-    return [
-        body
-        for name, body in bodies_of(run).items()
-        if body.sensors.camera is not None
-        and WALKS_WHERE_SEEN.applies_in(run.robots[name].config.edition.number)
-    ]
+    return [one for one in bodies_of(run).values() if one.sensors.camera is not None]
 
 
 class SightChecker(Checker):

@@ -14,7 +14,6 @@ from typing import Literal
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.consensus_bundle import BundleConfig
 from muster.core.allocation.custom import Cost
-from muster.core.editions import LEAVE_KEEPS_FLOOR, FileEdition
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.people import PeopleConfig
@@ -175,9 +174,6 @@ class CoordinatorConfig:
     """The queues of all squads. Each coordinator has its own."""
     recovery: RecoveryTable = DEFAULT_TABLE
     radio: RadioConfig = field(default_factory=RadioConfig)
-    leave_keeps_floor: bool = field(default=False, kw_only=True)
-    """The floor of a robot that has left stays held until an operator clears it."""
-    edition: FileEdition = field(default_factory=FileEdition, kw_only=True)
     people: PeopleConfig | None = field(default=None, kw_only=True)
     """None for a team that does not tell people from other obstacles."""
     follows_crash: bool = False
@@ -244,10 +240,6 @@ class CoordinatorConfig:
     def body(self) -> FloorConfig | None:
         """The bounds on this robot's body; None for one that takes up no room."""
         return None if self.floor is None else self.own_body or self.floor.config
-
-    def keeps_floor_in(self, edition: int) -> bool:
-        """Return `leave_keeps_floor` for a team whose ledger has this edition."""
-        return self.edition.team_setting(LEAVE_KEEPS_FLOOR, self.leave_keeps_floor, edition)
 
     def home_at(self, place: str) -> Pose2D | None:
         """Return the pose of a place, if a robot may wait there for long."""

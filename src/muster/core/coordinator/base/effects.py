@@ -135,8 +135,6 @@ class RuleHands(msgspec.Struct, frozen=True):
     """The stations that the running step names as its `station`."""
     busy: tuple[str, ...] = ()
     """The stations that are known to have an open command."""
-    is_strict: bool = False
-    """The team file has `STRICT_HANDS`."""
     keeps_reports: bool = False
     """The ledger takes `Cargo.is_kept`."""
     inherited: tuple[tuple[TaskId, Cargo], ...] = ()

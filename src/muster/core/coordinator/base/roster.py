@@ -12,7 +12,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.editions import FILE_ENTRY, FIRST
 from muster.core.ledger.features import UNHEARD_S, common
 from muster.core.ledger.ledger import Ledger
 from muster.core.services.vehicles.types.profile import described
@@ -61,17 +60,6 @@ class Roster(Mapping[RobotId, RobotProfile]):
         """
         ledger, counted = self._ledger, self._counted(led_s)
         return ledger.enabled | common(ledger.features.get(robot, 0) for robot in counted)
-
-    def editions(self, led_s: float) -> dict[RobotId, tuple[int, ...]]:
-        """Return the edition in each member's team file; an empty tuple while it is unknown."""
-        ledger, found = self._ledger, dict[RobotId, tuple[int, ...]]()
-        for robot in self._counted(led_s):
-            if robot in ledger.files:
-                found[robot] = (ledger.files[robot].get(FILE_ENTRY, FIRST),)
-            # A member that was lost before it could tell counts as one that was never heard.
-            elif ledger.is_present(robot) or robot not in ledger.roster:
-                found[robot] = ()
-        return found
 
     def _counted(self, led_s: float) -> Collection[RobotId]:
         """Return the members, but after a short wait only those that have ever been heard."""

@@ -11,7 +11,6 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import RuleHands
 from muster.core.coordinator.execution.work_state import WorkState
-from muster.core.editions import STRICT_HANDS
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.table import Location
 from muster.core.loads import CARRY, LIES_AT_M, PICK, UNNAMED
@@ -50,7 +49,6 @@ class HandRules:
             stations={name: one.capacity for name, one in config.stations.items()},
             named=tuple(members_of(station, config.stations)),
             busy=tuple(name for name, one in ledger.stations.items() if one.open_command),
-            is_strict=STRICT_HANDS.applies_in(config.edition.number),
             keeps_reports=True,
             inherited=self._inherited or (),
         )

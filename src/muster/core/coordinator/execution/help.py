@@ -13,8 +13,7 @@ a parcel that an earlier step of its mission has picked, and sets any other down
 of the task's retries.
 
 A step without a stop still runs where it belongs (invariant I20). So after `retry` or `skip`, a
-robot that was driven away first walks back, and asks again if it cannot. In edition 1 it does that
-only ahead of a step that would otherwise be false or dangerous.
+robot that was driven away first walks back, and asks again if it cannot.
 
 A robot that is still unfit after the answer asks again. If it fell with a mission's parcel,
 `retry` starts a new attempt at the `pick`.
@@ -28,7 +27,6 @@ from __future__ import annotations
 
 import json
 import math
-from itertools import takewhile
 
 from msgspec.structs import replace
 
@@ -37,10 +35,8 @@ from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Running
-from muster.core.editions import RETURNS_AFTER_DRIVING
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
-from muster.core.loads import HANDLING
 from muster.core.stations import steps_of
 from muster.core.types import (
     ASKED,
@@ -51,7 +47,6 @@ from muster.core.types import (
     Outcome,
     Pose2D,
     RobotReport,
-    Step,
     Stop,
     TaskSpec,
     separation,
@@ -67,11 +62,6 @@ FIT_WITHIN_S = 2.0
 """[s] for which an answer waits for an unfit robot. It can overtake the release of a stop."""
 AWAY_M = 0.6
 """[m] from the place of its work within which a robot stays where a person has put it."""
-
-
-def needs_its_place(step: Step) -> bool:
-    """Return whether a step without a stop is false or dangerous anywhere else."""
-    return step.kind in HANDLING or bool(step.station)
 
 
 class Help:
@@ -272,9 +262,8 @@ class Help:
         """Return where the body must walk before the answer takes effect, if anywhere."""
         assert self.request is not None
         steps, index = steps_of(running.spec), max(self.request.step - 1, 0)
-        ahead = list(takewhile(lambda one: not one.stops, steps[index + (answer == 'skip') :]))
-        is_due = RETURNS_AFTER_DRIVING.applies_in(self._config.edition.number)
-        if not (self._was_driven and ahead and (is_due or any(map(needs_its_place, ahead)))):
+        ahead = steps[index + (answer == 'skip') :]
+        if not (self._was_driven and ahead) or ahead[0].stops:
             return None
         place = steps[index].stops[-1] if steps[index].stops else Stop(pose=self._asked_at)
         at = self._config.roadmap.pose_of(place)

@@ -15,7 +15,6 @@ from collections.abc import Sequence
 
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.execution.work_state import WorkState
-from muster.core.editions import WORKS_MEANWHILE
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, TaskId, separation
 
@@ -29,7 +28,6 @@ class TakenStops:
 
     def __init__(self, state: WorkState) -> None:
         self._state = state
-        self._is_on = WORKS_MEANWHILE.applies_in(state.config.edition.number)
         self._since = math.inf
         self._left: tuple[TaskId, Pose2D] | None = None
         """The task that the robot has left and its stop, until the robot has begun another."""
@@ -42,7 +40,7 @@ class TakenStops:
             self._left = None
         if self._left is not None:
             stop = self._left[1]
-        if stop is None or not self._is_on:
+        if stop is None:
             return able
         put_off = self._left[0] if self._left else ''
         others = [x for x in able if x.id != put_off and not self._begins_at(x, stop)]
@@ -53,7 +51,7 @@ class TakenStops:
         that the hands are empty, and that the step may be repeated."""
         state, stop = self._state, self._state.whereabouts.taken_stop
         task = state.replica.ledger.tasks.get(running.task_id)
-        if not self._is_on or stop is None or chosen is None or task is None:
+        if stop is None or chosen is None or task is None:
             return ''
         is_tied = task.hand_over or task.sets_out_together or chosen.sets_out_together
         if is_tied or running.has_worked or self._begins_at(chosen, stop):

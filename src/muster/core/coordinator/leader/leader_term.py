@@ -19,12 +19,10 @@ from msgspec.structs import replace
 
 from muster.core.catalogue.ledger_events import LEDGER_EVENTS
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
-from muster.core.coordinator.leader.edition import Editions, disagreement, follow_files
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.leader.timekeeper import Timekeeper
 from muster.core.coordinator.planning.hopeless import hopeless
@@ -35,6 +33,7 @@ from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
 from muster.core.coordinator.requests.spelling import Spelling
 from muster.core.coordinator.status.occurrences import due_occurrences
 from muster.core.coordinator.status.stations import due_review, given_up_loads
+from muster.core.ledger import safe_rules
 from muster.core.ledger.commands import (
     EnableFeatures,
     NoteHelp,
@@ -98,9 +97,6 @@ class LeaderTerm(abc.ABC):
         self._time = time
         self._is_top = is_top
         self.timekeeper = Timekeeper(replica, outbox, time, is_top)
-        self.alerts: tuple[Warn, ...] = ()
-        self._editions_seen: tuple[Editions, int] | None = None
-        """The team's alerts that the last housekeeping has found."""
         self._has_caught_up = False
         self._spelling = Spelling(config)
         self._reception = Reception(
@@ -173,10 +169,8 @@ class LeaderTerm(abc.ABC):
     def _keep_house_for_the_team(self, now: Instant) -> None:
         if added := self.common_features(now) & ~self._ledger.enabled:
             self._replica.propose('features', EnableFeatures(added, now.node))
-        editions = self.editions(now)
-        follow_files(self._replica, editions, now.node)
-        if (basis := (editions, self._ledger.duty.edition)) != self._editions_seen:
-            self._editions_seen, self.alerts = basis, (disagreement(*basis),)
+        if entry := safe_rules.due(self._ledger, now.node):
+            self._replica.propose('safe rules', entry)
         if self._ledger.duty.shutdown is not None:
             self._follow_start_up(self._ledger.duty.shutdown, now)
         if self._rescue is not None:
@@ -221,10 +215,6 @@ class LeaderTerm(abc.ABC):
     @abc.abstractmethod
     def common_features(self, now: Instant) -> int:
         """The ledger features that all the group's robots have, by the roster."""
-
-    @abc.abstractmethod
-    def editions(self, now: Instant) -> Editions:
-        """Return the editions in the team files of the group's members."""
 
     @abc.abstractmethod
     def _workers(self, now: Instant) -> Iterator[Worker]:

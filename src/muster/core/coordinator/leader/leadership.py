@@ -27,7 +27,6 @@ from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.auctioneer import Auctioneer
 from muster.core.coordinator.leader.blockers import BlockerSearch
-from muster.core.coordinator.leader.edition import Editions
 from muster.core.coordinator.leader.help_notes import help_notes
 from muster.core.coordinator.leader.leader_term import REVIEW_S, SEVERITIES, LeaderTerm
 from muster.core.coordinator.leader.trader import Trader
@@ -235,9 +234,6 @@ class Leadership(LeaderTerm):
     def site_changed(self) -> None:
         super().site_changed()
         self._wake()
-
-    def editions(self, now: Instant) -> Editions:
-        return self._roster.editions(now.steady - self._replica.raft.elected_at)
 
     def common_features(self, now: Instant) -> int:
         return self._roster.common_features(now.steady - self._replica.raft.elected_at)

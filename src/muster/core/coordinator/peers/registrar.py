@@ -207,8 +207,7 @@ class Registrar:
     def _forget(self, robot: RobotId, now: Instant) -> None:
         entry = self._ledger.roster.get(robot)
         incarnation = entry.incarnation if entry else 0
-        keeps_floor = self._config.keeps_floor_in(self._ledger.duty.edition)
-        forget = ForgetRobot(robot, incarnation, now.node, keeps_floor)
+        forget = ForgetRobot(robot, incarnation, now.node, keeps_floor=True)
         self._replica.propose(f'forget {robot}', forget)
 
     # Voting

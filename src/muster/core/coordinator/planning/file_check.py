@@ -27,11 +27,11 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.sites import is_behind
 from muster.core.coordinator.planning.unknown import UnknownWork, missing_capability
-from muster.core.editions import FILE_ENTRY, FIRST
 from muster.core.ledger.commands import DescribeRobot
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.shortlist import front_of
+from muster.core.ledger.safe_rules import FILE_ENTRIES
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId
 
@@ -54,9 +54,7 @@ def file_digests(config: CoordinatorConfig) -> dict[str, int]:
         entries |= {f'{kind} {name!r}': 0 for name in names}
     for name, station in config.stations.items():
         entries[f'station {name!r}'] = zlib.crc32(msgspec.msgpack.encode(station))
-    if config.edition.number != FIRST:
-        entries[FILE_ENTRY] = config.edition.number
-    return dict(sorted(entries.items()))
+    return dict(sorted((entries | FILE_ENTRIES).items()))
 
 
 def with_site(
@@ -214,8 +212,7 @@ def _minority(sites: Mapping[RobotId, Mapping[str, int]], me: RobotId) -> str:
 
 def _differences(own: Mapping[str, int], theirs: Mapping[str, int]) -> Iterable[str]:
     """Phrases that are completed by the name of the peer."""
-    # The leader compares the editions, for the whole team.
-    for entry in sorted({*own, *theirs} - {FILE_ENTRY}) if own != theirs else ():
+    for entry in sorted({*own, *theirs} - FILE_ENTRIES.keys()) if own != theirs else ():
         if entry not in theirs:
             yield f'{entry} is missing on'
         elif entry not in own:

@@ -15,7 +15,6 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from muster.core.editions import LEAST_VOTERS, FileEdition
 from muster.core.membership.config import MembershipConfig
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import GroupId, RobotId, RobotProfile
@@ -45,15 +44,7 @@ class UpperGroup:
     @property
     def wanted_seats(self) -> int:
         """How many voters its leader aims at."""
-        return self._seats_for(self.sizes.voters_above)
-
-    def seats_in(self, committed: int, file: FileEdition) -> int:
-        """Return `wanted_seats` for a team whose ledger has the edition `committed`."""
-        least = file.team_setting(LEAST_VOTERS, self.sizes.voters_above, committed)
-        return self._seats_for(voters_above(least))
-
-    def _seats_for(self, voters: int) -> int:
-        count = min(voters, len(self.robots))
+        count = min(self.sizes.voters_above, len(self.robots))
         return max(len(self.seats), count - 1 + count % 2)
 
     @cached_property

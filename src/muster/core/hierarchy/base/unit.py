@@ -10,7 +10,6 @@ from typing import Protocol
 
 from muster.core.allocation.messages import Lot
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.leader.edition import Editions
 from muster.core.ledger.commands import NoteHelp
 from muster.core.ledger.controls import Restarts
 from muster.core.membership.clocks import Reading
@@ -41,9 +40,6 @@ class Unit(Protocol):
 
     def common_features(self, now: Instant) -> int:
         """The ledger features that all robots beneath have."""
-
-    def editions(self, now: Instant) -> Editions:
-        """Return the editions in the team files of its members."""
 
     def headcount(self, now: Instant) -> Headcount | None:
         """Who is there; None of a group of squads."""

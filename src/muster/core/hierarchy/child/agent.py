@@ -24,10 +24,8 @@ from muster.core.allocation.messages import Offer, Prices
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.wire import HelpReport
-from muster.core.coordinator.leader.edition import named_editions
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.peers.clock_reporter import ClockReporter
-from muster.core.editions import FileEdition
 from muster.core.hierarchy.base import copies
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.base.unit import Unit
@@ -75,16 +73,8 @@ _ORDERS = 'orders'
 class Agent:
     """For one group, in one term of its leader."""
 
-    def __init__(
-        self,
-        unit: Unit,
-        above: UpperGroup,
-        outbox: Outbox,
-        time: TeamTime,
-        edition: FileEdition | None = None,
-    ) -> None:
+    def __init__(self, unit: Unit, above: UpperGroup, outbox: Outbox, time: TeamTime) -> None:
         self.unit = unit
-        self._edition = edition or FileEdition()
         self._clocks = ClockReporter(outbox, time)
         self._above = above
         self._outbox = outbox
@@ -309,15 +299,10 @@ class Agent:
         self._reported = (now.steady, news)
         raft, ledger = self.unit.replica.raft, self.unit.replica.ledger
         waits = {k: s for one in ledger.kept_work for k, s in kept_tasks(ledger, one).items()}
-        summary = msgspec.structs.replace(
-            summary,
-            waits=dict([*waits.items()][:MOST_NEWS]),
-            editions=named_editions(self.unit.editions(now)),
-        )
+        summary = msgspec.structs.replace(summary, waits=dict([*waits.items()][:MOST_NEWS]))
         moving = ledger.moving.items()
         # Two squads of four have only six voters for seven seats, so they offer learners too.
-        wanted = self._above.seats_in(ledger.duty.edition, self._edition)
-        is_growing = wanted > len(self._above.seats)
+        is_growing = self._above.wanted_seats > len(self._above.seats)
         named = raft.membership.everyone if is_growing else raft.membership.voters
         keepers = (one for one in named if raft.is_up_to_date(one, now.steady))
         versions = copies.versions(ledger)

@@ -18,7 +18,6 @@ from muster.core.allocation.formulation import Circumstances, Work, formulate
 from muster.core.allocation.messages import Bid, Lot, RobotModel
 from muster.core.allocation.outline import planned_work
 from muster.core.coordinator.base.roster import Roster
-from muster.core.coordinator.leader.edition import Editions
 from muster.core.coordinator.leader.help_notes import help_notes
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.planner import Planner, work_of
@@ -130,10 +129,6 @@ class Squad:
     def common_features(self, now: Instant) -> int:
         """The ledger features that all its robots have."""
         return self._roster.common_features(now.steady - self.replica.raft.elected_at)
-
-    def editions(self, now: Instant) -> Editions:
-        """Return the edition in the team file of each of its robots."""
-        return self._roster.editions(now.steady - self.replica.raft.elected_at)
 
     def headcount(self, now: Instant) -> Headcount:
         """Who is there, and who is too many."""

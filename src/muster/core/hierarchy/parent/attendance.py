@@ -64,11 +64,6 @@ class Attendance:
         ledger, units = self._replica.ledger, self._counted(now)
         return ledger.enabled | common(ledger.features.get(unit, 0) for unit in units)
 
-    def editions(self, now: Instant) -> dict[GroupId, tuple[int, ...]]:
-        """Return the editions in the team files of each unit; an empty tuple while unknown."""
-        told = self.summaries
-        return {unit: told[unit].editions if unit in told else () for unit in self._counted(now)}
-
     def _counted(self, now: Instant) -> list[GroupId]:
         """Return the units, but after a short wait only those that have ever been heard."""
         ledger = self._replica.ledger

@@ -6,8 +6,7 @@
 1. The team's ledger lists it in `Duty.leaving`, which every group copies.
 2. Each group takes its work and its vote, and then reports it as released. A lost unit is not
    waited for, since its authority has ended.
-3. The team's ledger moves it to `Duty.left`, and frees its floor unless the team file has
-   `leave_keeps_floor`. Its squad then forgets it.
+3. The team's ledger moves it to `Duty.left`, and keeps its floor. Its squad then forgets it.
 
 The ledger keeps the name until a robot joins under it, so a robot that was switched off meanwhile
 learns that it has left. A squad whose last robot has left is dissolved, and another squad of the
@@ -86,6 +85,5 @@ class Departures:
         gone = tuple(self.released())
         back = tuple(robot for crew in squads.values() for robot in crew if robot in duty.left)
         if gone or back or heirs != duty.heirs:
-            keeps_floor = self._config.keeps_floor_in(duty.edition)
-            note = NoteDepartures(gone, back, heirs, now.node, keeps_floor)
+            note = NoteDepartures(gone, back, heirs, now.node, keeps_floor=True)
             self._replica.propose('departures', note)

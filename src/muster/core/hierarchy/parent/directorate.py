@@ -24,7 +24,6 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
-from muster.core.coordinator.leader.edition import Editions
 from muster.core.coordinator.leader.help_notes import help_notes
 from muster.core.coordinator.leader.leader_term import REVIEW_S, SEVERITIES, LeaderTerm
 from muster.core.coordinator.planning.workers import Worker, workers_in_summary
@@ -137,7 +136,7 @@ class Directorate(LeaderTerm):
         self._dealer = Dealer(
             config, replica, self.attendance, outbox, self._plan, self.services, self._has_robot
         )
-        self._seating = Seating(group, replica, outbox, config.edition)
+        self._seating = Seating(group, replica, outbox)
         self._seats_due = -math.inf
         self._turns = Turns(replica, lambda: self.attendance.units, self._is_top)
         self._sizing = Sizing(group, replica, self.attendance, self._crews_now, config.skills)
@@ -201,9 +200,6 @@ class Directorate(LeaderTerm):
 
     def common_features(self, now: Instant) -> int:
         return self.attendance.common_features(now)
-
-    def editions(self, now: Instant) -> Editions:
-        return self.attendance.editions(now)
 
     def headcount(self, now: Instant) -> None:
         """The group keeps its squads in size itself."""

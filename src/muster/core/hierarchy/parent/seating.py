@@ -22,7 +22,6 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.leader.leadership import HANDOVER_RETRY_S
 from muster.core.coordinator.peers.seats import fixed_voters, plan_fixed_seats, plan_seats
-from muster.core.editions import FileEdition
 from muster.core.hierarchy.base.plan import MOST_SEATS, UpperGroup
 from muster.core.membership.admission import Admission
 from muster.core.membership.units import SeatGiven, UnitReport
@@ -36,15 +35,8 @@ REPEAT_S = 0.5
 class Seating:
     """Seen to by one leader in one term, which remembers nothing that the next would need."""
 
-    def __init__(
-        self,
-        group: UpperGroup,
-        replica: Replica,
-        outbox: Outbox,
-        edition: FileEdition | None = None,
-    ) -> None:
+    def __init__(self, group: UpperGroup, replica: Replica, outbox: Outbox) -> None:
         self._group = group
-        self._edition = edition or FileEdition()
         self._replica = replica
         self._raft = replica.raft
         self._outbox = outbox
@@ -86,7 +78,7 @@ class Seating:
             staying,
             {robot: unit for robot, unit in well.items() if robot not in present.voters},
             self._unit_of,
-            self._group.seats_in(duty.edition, self._edition) - len(staying),
+            self._group.wanted_seats - len(staying),
             present.learners,
         )
         planned = plan_seats(

@@ -17,7 +17,6 @@ from typing import cast
 
 from muster.core.allocation.messages import Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary
@@ -127,11 +126,6 @@ class Station:
     def services(self) -> Services:
         """Those of its term; none unless this robot leads the group."""
         return self.directorate.services if self.directorate is not None else NO_SERVICES
-
-    @property
-    def leader_alerts(self) -> tuple[Warn, ...]:
-        """The team's alerts that this robot finds while it leads."""
-        return self.directorate.alerts if self.directorate is not None else ()
 
     def requested(self, request: Request, now: Instant) -> None:
         """An operator asks something of the whole team."""

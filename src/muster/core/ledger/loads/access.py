@@ -13,8 +13,8 @@ from muster.core.ledger.task import Task
 from muster.core.loads import CARRY, DROP, PICK, Access, LoadEvent, named_load, with_access
 from muster.core.stations import Visit, steps_of
 
-MOST_PACKED, MOST_REMOVED = 64, 2
-"""Of the newest such loads that a body is told of."""
+MOST_PACKED = 64
+"""Of the newest loads in containers that a body is told of."""
 
 
 def with_step_access(state: LedgerState, task: Task, index: int, parameters: str) -> str:
@@ -32,26 +32,14 @@ def with_step_access(state: LedgerState, task: Task, index: int, parameters: str
     unknown = [one.place for one in barred if one.place not in state.stations]
     row = state.loads.outermost(named_load(parameters)) if step.kind != DROP else None
     goal = next((one.station for one in visits if one.action == 'put'), '')
-    packed, removed = _overlooked(state, goal)
-    box = container_of(task, step) if step.into else ''
     access = Access(
         admitted=tuple(sorted({*(one.station for one in visits if one.stop < 0), *unknown})),
         source=_source(visits) if row is not None and row.location == Location.STATION else '',
-        container=box,
-        is_recognisable=bool(box) and _is_recognisable(state, task, box),
-        packed=packed,
-        removed=removed,
+        container=container_of(task, step) if step.into else '',
+        packed=_packed(state, goal),
         was_full=any((one.event, one.place) == (LoadEvent.SEEN, goal) for one in findings),
     )
     return with_access(parameters, access)
-
-
-def _is_recognisable(state: LedgerState, task: Task, box: str) -> bool:
-    row, steps = state.loads.rows.get(box), task.spec.steps
-    is_seen = row is not None and bool(row.report.robot) and not row.report.is_assumed
-    packed_at = {stop for one in steps if one.into for stop in one.stops}
-    is_picked = any(one.kind == PICK and not packed_at.isdisjoint(one.stops) for one in steps)
-    return is_seen or is_picked or any(one.name == box for one in task.findings or ())
 
 
 def _source(visits: list[Visit]) -> str:
@@ -59,12 +47,8 @@ def _source(visits: list[Visit]) -> str:
     return takes[0].station if takes and all(one.is_retrieval for one in takes) else ''
 
 
-def _overlooked(state: LedgerState, station: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Return `Access.packed` and `Access.removed` for a destination."""
-    if not station:
-        return (), ()
+def _packed(state: LedgerState, station: str) -> tuple[str, ...]:
+    """Return `Access.packed` for a destination."""
     table = state.loads
-    boxes = table.held_by(Location.STATION, station)[-MOST_PACKED:]
-    packed = [part.name for box in boxes for part in table.contents_of(box.name)]
-    gone = [one.name for one in table.held_by(Location.GONE, station) if one.was_moved]
-    return tuple(packed[-MOST_PACKED:]), tuple(gone[-MOST_REMOVED:])
+    boxes = table.held_by(Location.STATION, station)[-MOST_PACKED:] if station else ()
+    return tuple(part.name for box in boxes for part in table.contents_of(box.name))[-MOST_PACKED:]
