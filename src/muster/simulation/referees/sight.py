@@ -45,6 +45,9 @@ class SightChecker(Checker):
         self._poses = {body.robot: body.pose for body in self._judged}
         self._carried_in: dict[RobotId, object] = {}
         """The step that was in force when each body was last carried off."""
+        self._steps: dict[RobotId, object] = {}
+        """The step that was in force at the last check. The stopping distance begins where a
+        command is given, and includes the time for which a body walks on with it."""
         if self._judged:
             run.agenda.after(PERIOD_S, self._check)
 
@@ -54,6 +57,9 @@ class SightChecker(Checker):
             if separation(self._poses[body.robot], body.pose) > JUMP_M:
                 self._carried_in[body.robot] = body.last
             self._poses[body.robot] = body.pose
+            if self._steps.get(body.robot) is body.last:
+                continue
+            self._steps[body.robot] = body.last
             command, true = body.last.command, body.legs.velocity
             speed = min(math.hypot(command.vx, command.vy), math.hypot(true.vx, true.vy))
             if speed <= CREEP_SPEED + STILL_SPEED or not body.is_commanded_to_walk():
