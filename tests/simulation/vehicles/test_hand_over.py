@@ -341,8 +341,13 @@ def late_unloader(monkeypatch: pytest.MonkeyPatch) -> HandOverYard:
         name: {'kind': 'keep_out', 'polygon': [(12.9, y), (13.2, y), (13.2, 2 * y), (12.9, 2 * y)]}
         for name, y in (('north', 1.6), ('south', -1.6))
     }
+    shelf = {'name': 'shelf', 'center': (14.4, 2.5), 'size': (1.0, 1.0, 1.0)}
+    site['boxes'] = [*site.get('boxes', ()), shelf]  # The unloader gives way on the other side.
     yard = HandOverYard(world=World.model_validate(site), stops=('sw', 's', 'ramp', 'sw'))
-    yard.when(MOMENTS['driving'], lambda x: yard.operators.ask(Interrupt('stop', x.unload.id)))
+    yard.when(
+        lambda x: MOMENTS['driving'](x) and yard.robots[x.unload.robot].body.pose.x > 13.3,
+        lambda x: yard.operators.ask(Interrupt('stop', x.unload.id)),
+    )
     yard.when(
         lambda parts: is_at(parts.carry, 3),
         lambda parts: yard.operators.ask(Interrupt('go on', parts.unload.id, False)),
