@@ -9,7 +9,7 @@ import pytest
 from tests.inputs.ros_robot import ros_robot
 from tests.inputs.teams import Team
 
-from muster.core.ledger import features
+from muster.core.operations.table import operation_of
 from muster.core.types import ConfigurationError, Pause, PauseRobot, Pose2D, SetEvacuation
 
 pytestmark = [pytest.mark.background, pytest.mark.slow]
@@ -77,7 +77,7 @@ def test_a_localiser_that_finds_the_recorded_place_needs_no_operator(tmp_path):
 
 @pytest.mark.parametrize('stop', [SetEvacuation('stop', True), PauseRobot('stop', 'r0', True)])
 def test_a_stop_that_an_old_member_cannot_read_holds_the_team(tmp_path, monkeypatch, stop):
-    monkeypatch.setattr(features, '_ALL', features._ALL - features.Feature.CONTROLS)
+    monkeypatch.setitem(vars(operation_of(stop)), 'feature_for', lambda request: 1 << 60)
     team = Team(tmp_path)
     assert team.ask(stop).accepted
     assert team.run.ledger.duty.pause is Pause.HOLDING

@@ -4,12 +4,14 @@
 """Whole teams whose orders, tables and robots disagree about where a load is."""
 
 import json
+from contextlib import ExitStack
 from dataclasses import replace
 
 import pytest
+from tests.releases.older import OF_0_6, baseline_of_0_6
 from tests.virtual_plant import RACK, step, write_plant
 
-from muster.core.ledger.features import SUPPORTED, Feature
+from muster.core.ledger.features import SUPPORTED
 from muster.core.types import TaskState
 from muster.testing import VirtualTeam
 
@@ -156,7 +158,9 @@ def test_a_task_waits_for_the_load_of_a_stopped_robot_until_that_is_lost(
 
 
 @pytest.mark.slow
-def test_a_team_of_release_0_6_is_upgraded_robot_by_robot_while_it_moves_loads(tmp_path, squads):
+def test_a_team_of_release_0_6_is_stopped_and_upgraded_whole_while_it_moves_loads(
+    tmp_path, squads
+):
     file = write_plant(
         tmp_path,
         {'aa': 'aaa', 'ab': 'aaab'}[squads],
@@ -165,28 +169,30 @@ def test_a_team_of_release_0_6_is_upgraded_robot_by_robot_while_it_moves_loads(t
         },
     )
     team = VirtualTeam(file, loads={f'T{n}': 'bin' for n in range(6)}, strict=True)
-    robots, old = team.simulation.robots, SUPPORTED & (2 * Feature.LONG_RUNS - 1)
+    robots = team.simulation.robots
     for robot in robots.values():
-        robot.config = replace(robot.config, features=old)
+        robot.config = replace(robot.config, features=OF_0_6)
 
     def order():
         return team.client.submit_mission([step('pick', 'bin'), step('drop', 'gauge')])
 
-    with team:
-        team.run_until(lambda: team.simulation.ledger.enabled)
-        for moved, (name, robot) in enumerate(robots.items(), 1):
-            assert team.simulation.ledger.enabled == old
+    with ExitStack() as stack:
+        with baseline_of_0_6():
+            stack.enter_context(team)
+            assert order().wait(300).state is TaskState.DONE
             task = order()
             team.run_until(lambda: any(x.carrier for x in team.true_loads().values()))
             team.run(4)
-            team.switch_off(name)
+            assert team.simulation.ledger.enabled == OF_0_6
+            for name in robots:
+                team.switch_off(name)
+        for name, robot in robots.items():
             robot.config = replace(robot.config, features=SUPPORTED)
-            team.run(1)
             team.switch_on(name)
-            assert task.wait(300).state is TaskState.DONE
-            assert counts(team) == {'bin': 6 - moved, 'gauge': moved}
-        team.run_until(lambda: team.simulation.ledger.all_have(Feature.LOAD_MOVES))
+        assert task.wait(300).state is TaskState.DONE
+        assert team.simulation.ledger.all_have(SUPPORTED)
+        assert 'other_release' not in {one.code for one in team.client.alerts()}
         assert order().wait(300).state is TaskState.DONE
         places = [one.place for one in team.true_loads().values()]
         assert counts(team) == {name: places.count(name) for name in ('bin', 'gauge')}
-        assert places.count('gauge') == len(robots) + 1
+        assert places.count('gauge') == 3

@@ -13,9 +13,7 @@ import pytest
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.requests.intake import flaw_in_form, reason_to_refuse
-from muster.core.coordinator.requests.job_checks import NOT_UPGRADED
 from muster.core.ledger.ledger import Ledger
-from muster.core.operations.table import operation_of
 from muster.core.types import Response, Submit, TaskSpec
 from muster.open_rmf.desk import ApiDesk
 from muster.runtime.configure import coordinator_config
@@ -23,7 +21,7 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 
 from .test_requests import transfer
-from .tools import FLEET, NOW, compose, direct, dispatch
+from .tools import FLEET, NOW, compose, dispatch
 
 CONFIG = coordinator_config(*read_team(find_config('warehouse', 'teams')), 'g1_1')
 CONFIG = replace(CONFIG, motion=replace(CONFIG.motion, battery_j=3e6))
@@ -31,20 +29,15 @@ CONFIG = replace(CONFIG, motion=replace(CONFIG.motion, battery_j=3e6))
 A, B, C = 'pick_north', 'shelf_a_north', 'south_east'
 
 
-def accepted(text: str, is_upgraded: bool = True, **skills: SkillProfile) -> TaskSpec:
+def accepted(text: str, **skills: SkillProfile) -> TaskSpec:
     """The task that a team ends up with."""
     config, desk = replace(CONFIG, skills={**CONFIG.skills, **skills}), ApiDesk()
     request, ids = desk.hear('r', text, FLEET), []
     while request is not None:
         assert isinstance(request, Submit)
         ids.append(request.request_id)
-        spec, reason = (
-            request.spec,
-            NOT_UPGRADED * (bool(operation_of(request).feature_for(request)) and not is_upgraded),
-        )
-        reason = (
-            reason or flaw_in_form(request) or reason_to_refuse(request, config, Ledger(), (), NOW)
-        )
+        spec = request.spec
+        reason = flaw_in_form(request) or reason_to_refuse(request, config, Ledger(), (), NOW)
         request = desk.answered(Response(ids[-1], not reason, 'task_0001', reason))
     ((_, answer),) = desk.outbox
     assert json.loads(answer)['success'], answer
@@ -117,14 +110,3 @@ def test_work_between_pickup_and_dropoff_and_a_clean_up() -> None:
 def test_labels_carry_over_as_far_as_the_team_takes_them() -> None:
     text = dispatch('patrol', {'places': [A]}, labels=['order=7=a', 'night', '=x', 'n' * 99])
     assert accepted(text).labels == {'order': '7=a', 'night': ''}
-
-
-def test_a_team_with_robots_of_an_earlier_release_gets_what_it_took_then() -> None:
-    patrol = dispatch('patrol', {'places': [A, B], 'rounds': 5}, labels=['app=dashboard'])
-    spec = accepted(patrol, is_upgraded=False, go_to=SkillProfile(max_stops=64))
-    assert (spec.kind, len(spec.stops)) == ('go_to', 10)
-    desk = ApiDesk()
-    assert desk.hear('r', direct('g1_1'), FLEET)
-    again = desk.answered(Response('open-rmf/r', False, reason=NOT_UPGRADED))
-    assert isinstance(again, Submit)
-    assert (again.spec.robot, again.spec.capabilities) == ('', ('g1_1',))

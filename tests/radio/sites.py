@@ -3,7 +3,6 @@
 
 """Small teams in virtual time, and what their bodies truly do without radio."""
 
-import dataclasses
 import json
 import math
 from collections import defaultdict
@@ -75,7 +74,6 @@ class Site(VirtualTeam):
         squads='aaa',
         senses=False,
         seed=1,
-        features=None,
         members=(),
         options=(),
         **times,
@@ -109,11 +107,6 @@ class Site(VirtualTeam):
             lambda a, b: self.is_offline(a) or self.is_offline(b)
         )
         self._watch({})
-        if features is not None:
-            old = self.simulation.robots['r3']
-            old.crash()
-            old.config = dataclasses.replace(old.config, features=features)
-            old.boot()
 
     def is_offline(self, name):
         robot = self.simulation.robots.get(name)

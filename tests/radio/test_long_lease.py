@@ -6,12 +6,10 @@
 import pytest
 from tests.core.floor.desk import strip
 from tests.core.ledger.stage import Stage
-from tests.radio.sites import Site, in_band, marked
 
 from muster.core.coordinator.radio.crossings import CrossingRecords
 from muster.core.floor.messages import FloorReport, FloorRequest
 from muster.core.ledger.commands import KeepWork, LoseRobot, ReserveResources, SetRadio
-from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.config import MembershipConfig
 from muster.core.membership.lease import AuthorityLease
@@ -74,15 +72,3 @@ def test_a_record_stays_while_its_process_may_rely_on_it(life, incarnation, ende
     reports = {'a': FloorReport(life, 11.0, FloorRequest(strip(0)), radio=radio)}
     records.watch({'a': RECORD}, 500.0)
     assert bool(records.open({'a': RECORD}, reports, MembershipConfig(), 500 + after_s)) == stays
-
-
-@pytest.mark.parametrize('is_marked', [False, True])
-def test_nobody_moves_without_radio_beside_a_member_that_lacks_the_feature(tmp_path, is_marked):
-    world = {'world': marked()} if is_marked else {}
-    with Site(
-        tmp_path, is_dead=in_band, retreat_m=4, features=SUPPORTED - Feature.RADIO, **world
-    ) as team:
-        team.client.submit('go_to', ['east'], robot='r1')
-        team.run(25)
-        assert team.pose('r1').x > 5 and team.is_offline('r1') != is_marked
-        assert team.fastest < 0.05

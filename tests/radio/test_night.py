@@ -6,15 +6,13 @@
 import json
 
 import pytest
-from tests.radio.sites import HALL, SKILLS, STARTS, Site
+from tests.radio.sites import HALL, SKILLS, STARTS
 
 from muster.api.notices import Conditions, Listener
-from muster.client import NoTeamError, OutcomeUnknownError, RefusedError
+from muster.client import NoTeamError, OutcomeUnknownError
 from muster.core.coordinator.leader import leader_term
 from muster.core.coordinator.peers import leader_alert
 from muster.core.coordinator.peers.seats import plan_fixed_seats
-from muster.core.coordinator.requests.reception import STARTING_S
-from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.raft.membership import Membership
 from muster.core.types import ConfigurationError, Pause, TaskState
 from muster.testing import VirtualTeam
@@ -200,14 +198,6 @@ def test_robots_that_do_not_come_back_page_in_the_end(tmp_path, monkeypatch):
         team.on('r2', apart_s=45)
         assert [one.subject for one in team.client.alerts()] == ['r3']
         assert team.pages == {'no_leader', 'member_unheard'}
-
-
-def test_a_team_with_an_older_member_refuses_a_shutdown(tmp_path):
-    older = SUPPORTED - Feature.SHUTDOWN
-    with Site(tmp_path, features=older) as team:
-        team.run(STARTING_S)
-        with pytest.raises(RefusedError, match='release'):
-            team.client.shutdown()
 
 
 @pytest.mark.parametrize(('squads', 'voters'), [('aaaaaa', 6), ('ababab', 3)])

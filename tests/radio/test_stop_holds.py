@@ -11,7 +11,6 @@ import pytest
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.stop_relay import StopRelay
 from muster.core.ledger.commands import FollowDuty
-from muster.core.ledger.features import SUPPORTED, Feature
 from muster.simulation.bodies.kinematic import KinematicBody
 
 from .sites import Site
@@ -106,15 +105,6 @@ def test_a_robot_that_missed_the_release_stops_nobody_and_the_talk_ends(tmp_path
         before = talk()
         site.run(3)
         assert before and talk() == before
-
-
-def test_nothing_is_committed_while_a_robot_has_an_older_release(tmp_path):
-    with Site(tmp_path, features=SUPPORTED & ~Feature.STOPS) as site:
-        site.switch_off('r1')
-        assert estop(site).is_committed is False
-        site.switch_on('r1')
-        site.run_until(lambda: 'r1' in stopped(site), 2)
-        assert site.simulation.ledger.duty.stops is None
 
 
 @pytest.mark.parametrize('squads', ['a', 'aaa', 'aaabbb'])

@@ -100,7 +100,10 @@ def test_a_team_learns_trains_is_frozen_and_rolls_out(
     for robot in ALL:
         robots.start(robot, prelude=SHORT_ROUNDS)
     wire.until(lambda: wire.team and sum(one.is_fit for one in wire.team.robots) == 3, 'all fit')
-    wire.until(lambda: 'features_enabled' in wire.kinds(), 'the beginning of learning')
+    wire.until(
+        lambda: any(x.kind == 'features_enabled' and 'learning' in x.detail for x in wire.events),
+        'the beginning of learning',
+    )
     assert damaged.with_name('records.damaged-1.json').read_text() == '{"kind"'
     assert 'records.damaged-1.json' in robots.log_file('r3').read_text()
     assert walk('first', 'east') == 1

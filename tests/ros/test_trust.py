@@ -16,6 +16,7 @@ from muster_msgs.msg import Envelope
 from wire import RobotProcesses, Wire
 
 from muster.core.coordinator.base.wire import decode_message, encode_message
+from muster.core.ledger.features import SUPPORTED
 from muster.core.membership.admission import JoinAnswered, JoinAsked, RollCall
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
@@ -26,7 +27,7 @@ pytestmark = [pytest.mark.ros]
 
 KEYS = TeamKeys('trio', (Key(b'1' * SECRET_BYTES, 0.0),))
 ALL = {'r1', 'r2', 'r3'}
-KIND, PAYLOAD = encode_message(RollCall(1.0))
+KIND, PAYLOAD = encode_message(RollCall(1.0, SUPPORTED))
 
 
 def signed(keys: TeamKeys, sequence: int, **changes: Any) -> Envelope:

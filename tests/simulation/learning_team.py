@@ -65,7 +65,7 @@ class LearningTeam:
         for robot in run.robots.values():
             robot.config = replace(robot.config, motion=replace(robot.config.motion, speed=stated))
             if robot.name == old:
-                robot.config = replace(robot.config, features=0)
+                robot.config = replace(robot.config, learning=False)
             run.agenda.at(0.0, robot.boot)
             run.agenda.at(0.1, robot.body.sense)
         self.wait(5.0)

@@ -8,7 +8,6 @@ import pytest
 from muster.api.notices import Conditions, Listener
 from muster.core.alerts import MOST_SUBJECTS, Cause, Subject, alert_id, renewed
 from muster.core.coordinator.base.effects import Warn
-from muster.core.ledger import features
 
 from .test_progress import rooms
 
@@ -78,19 +77,6 @@ def test_an_alert_stays_while_the_new_leader_counts_anew(tmp_path):
         assert team.leader != leader
         assert team.client.alerts() == before
         assert [pages.of(one) for one in before] == [['raised']] * 2
-
-
-def test_beside_an_older_member_alerts_have_subjects_but_stay_out_of_the_ledger(
-    tmp_path, monkeypatch
-):
-    monkeypatch.setattr(features, '_ALL', features._ALL - features.Feature.ALERTS)
-    with rooms(tmp_path, senses=False) as team:
-        for name in ('r1', 'r2'):
-            team.inject('torque_loss', name)
-        team.run(36)
-        team.client.acknowledge(team.leader, 'robot_down')
-        assert {k: x.is_acknowledged for k, x in down(team).items()} == {'r1': True, 'r2': True}
-        assert not team.simulation.ledger.alerts
 
 
 def test_a_flood_is_limited_and_displaces_no_open_alert():

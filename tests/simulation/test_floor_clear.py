@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.ledger import features
 from muster.core.types import ClearFloor, Pose2D, Stop, Submit, TaskSpec, TaskState, separation
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
@@ -89,16 +88,6 @@ def test_a_robot_waits_for_a_dead_one_until_its_floor_is_cleared(squads: int) ->
         "robot: 'dead' holds no floor; those that do are idle_1, idle_2, idle_3, idle_4, walker"
     )
     assert walker.pose.x > 8.0
-
-
-def test_a_team_without_traffic_control_refuses(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(features, '_ALL', features._ALL - features.Feature.FLOOR)
-    run = team_run(1, 45.0)
-    run.agenda.at(5.0, lambda: run.operators.ask(ClearFloor('alice/1', 'dead')))
-    assert run.run().violation == ''
-    answer = run.operators.answers['alice/1']
-    assert not answer.accepted
-    assert 'until every robot has run a release with traffic control' in answer.reason
 
 
 @pytest.mark.parametrize('squads', [1, 2])

@@ -15,7 +15,6 @@ from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.wire import encode_message
 from muster.core.hierarchy.base.plan import MOST_SEATS
 from muster.core.hierarchy.base.summary import guess
-from muster.core.ledger.features import SUPPORTED
 from muster.core.services.learning.rounds import ROUND_S
 from muster.core.services.learning.types.model import Parameter, Update
 from muster.core.types import (
@@ -163,14 +162,14 @@ def test_squads_are_chosen_by_their_learned_speed(tmp_path):
         assert [config.motion.at(robot.pace).speed for robot in one.schedules] == [TRUE] * 2
 
 
-def test_a_team_learns_once_its_last_robot_of_an_older_release_is_upgraded(tmp_path):
+def test_a_team_learns_once_its_last_robot_has_learning_switched_on(tmp_path):
     team = LearningTeam(tmp_path, old='r2')
     team.work(20)
     assert team.speeds() == [2 * SPEED] * 3
     assert not team.steer('freeze').accepted
     old = team.run.robots['r2']
     old.crash()
-    old.config = replace(old.config, features=SUPPORTED)
+    old.config = replace(old.config, learning=True)
     old.boot()
     team.work(40)
     assert team.speeds() == [TRUE] * 3
@@ -182,7 +181,7 @@ def test_a_task_under_way_when_learning_begins_is_measured_from_its_start(tmp_pa
     task_id = team.answer(team.submit('p13_2')).task_id
     team.wait(8)
     old.crash()
-    old.config = replace(old.config, features=SUPPORTED)
+    old.config = replace(old.config, learning=True)
     old.boot()
     own = team.run.robots['r2'].coordinator
     assert own.services.by_name['learning'].own.status is None

@@ -5,12 +5,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 
 from muster.core.coordinator.base.log_identity import TERMS_SKIPPED
-from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.types import Leave, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
@@ -24,7 +21,7 @@ from .vehicles.yard import YARD
 SEED = 1
 
 
-def team_of(names, absent='', old='', has_floor=False, **fields):
+def team_of(names, absent='', has_floor=False, **fields):
     """The first letter of a robot's name is its squad."""
     robots = [
         {'name': name, 'squad': name[0], 'start': (1.5 * n, -2, 0)}
@@ -34,8 +31,6 @@ def team_of(names, absent='', old='', has_floor=False, **fields):
         {'team': 'all', 'world': 'yard', 'robots': robots, 'skills': {'go_to': {}}, **fields}
     )
     configs = {name: coordinator_config(team, YARD, name) for name in team.member_names}
-    if old:
-        configs[old] = replace(configs[old], features=SUPPORTED - Feature.SQUADS)
     starts = {one.name: team.start_pose(one.name) for one in team.robots}
     world = YARD if has_floor else None
     given = GivenTeam(configs, upper_groups(team), starts, world=world, skills=REAL_SKILLS)
@@ -127,17 +122,6 @@ def test_all_but_one_leave_at_once_and_one_joins_whose_squad_is_no_more(most_squ
     top = run.robots['b1'].host.top_replica().raft
     assert set(top.membership.voters) == {last, 'b1'}
     assert top.term < TERMS_SKIPPED, 'its new log was taken for a wiped one'
-
-
-def test_an_older_release_prevents_leaving_only_while_it_runs():
-    run = team_of('a1 a2 b1 b2 b3', old='b3')
-    assert not dismiss(run, 'b3')
-    run.robots['b3'].crash()
-    run.agenda.run(run.agenda.now + 10.0)
-    assert not dismiss(run, 'a2')
-    for robot in ('b3', 'a2'):
-        assert dismiss(run, robot)
-        see_off(run, robot)
 
 
 def test_a_witness_keeps_a_squad_of_two_at_work_and_can_leave():

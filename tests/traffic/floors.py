@@ -5,11 +5,9 @@
 
 import itertools
 import random
-from dataclasses import replace
 
 import yaml
 
-from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.types import Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team
@@ -111,7 +109,6 @@ class Site:
         batteries=None,
         is_kinematic=True,
         has_neighbours=True,
-        has_old_member=False,
         pose_error_m=0.0,
         faults=(),
         programs=REAL_SKILLS,
@@ -131,8 +128,6 @@ class Site:
         (folder / 't.yaml').write_text(yaml.safe_dump(team))
         team, self.world = read_team(folder / 't.yaml')
         configs = {one.name: coordinator_config(team, self.world, one.name) for one in team.robots}
-        if has_old_member:
-            configs['r0'] = replace(configs['r0'], features=SUPPORTED - Feature.FLOOR)
         poses = {name: team.start_pose(name) for name in configs}
         real = {'world': self.world, 'skills': programs} if is_kinematic else {}
         real['has_neighbours'] = has_neighbours

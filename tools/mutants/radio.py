@@ -77,20 +77,6 @@ RADIO = (
         ('tests/radio/test_long_lease.py',),
     ),
     Mutant(
-        'lets a robot retreat beside an old member',
-        'core/coordinator/radio/service.py',
-        'hold.retreat_m and ledger.all_have(Feature.RADIO)',
-        'hold.retreat_m',
-        ('tests/radio/test_long_lease.py',),
-    ),
-    Mutant(
-        'lets a robot cross beside an old member',
-        'core/coordinator/radio/service.py',
-        ' or not top.ledger.all_have(Feature.RADIO)',
-        '',
-        ('tests/radio/test_long_lease.py',),
-    ),
-    Mutant(
         'lets the last voter of a majority cross',
         'core/coordinator/radio/crossings.py',
         '>= one.needed',

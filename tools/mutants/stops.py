@@ -58,11 +58,4 @@ STOPS = (
         'pass',
         (f'{TEAM}::test_a_stop_and_its_release_travel_without_a_leader',),
     ),
-    Mutant(
-        'commits a stop that an older robot cannot read',
-        'core/coordinator/stop_relay.py',
-        ' and ledger.all_have(Feature.STOPS)',
-        '',
-        (f'{TEAM}::test_nothing_is_committed_while_a_robot_has_an_older_release',),
-    ),
 )

@@ -19,7 +19,7 @@ def commit_text(is_committed: bool) -> str:
     if is_committed:
         return 'The stop is committed: an absent robot stops before it may work again'
     return (
-        'The stop is not committed yet, which takes a leader and release 0.6 on every robot: an '
+        'The stop is not committed yet, which takes a leader: an '
         'absent robot may work until a teammate tells it'
     )
 

@@ -34,8 +34,6 @@ CUT_SHORT = 'was interrupted, and a step marked once is not repeated'
 """In the detail of a skill's failure, this says that its outcome is unknown."""
 STEP_ERROR = 'step_error'
 """The value that says why a step has failed."""
-LOAD_RULES = ('into', 'transfer')
-"""The fields of a step that need `Feature.LOAD_TABLE`."""
 RULES = (
     'name',
     'once',
@@ -46,9 +44,10 @@ RULES = (
     'station',
     'command',
     'task',
-    *LOAD_RULES,
+    'into',
+    'transfer',
 )
-"""The fields of a step that need `Feature.JOBS`."""
+"""The fields of a step that `has_rules` looks for."""
 
 
 def restart_point(steps: Sequence[Step], index: int) -> int:
@@ -114,14 +113,6 @@ def has_rules(spec: TaskSpec) -> bool:
     """Whether the team's ledger must decide what a robot does at the steps of a task."""
     return any(
         step.status or (step.timeout_s and step.is_skill) or any(getattr(step, x) for x in RULES)
-        for step in (*spec.steps, *spec.on_cancel, *spec.on_failure)
-    )
-
-
-def has_load_rules(spec: TaskSpec) -> bool:
-    """Whether a mission, or a task that it creates, needs the table of loads."""
-    return any(
-        any(getattr(step, x) for x in LOAD_RULES) or (step.task and has_load_rules(step.task))
         for step in (*spec.steps, *spec.on_cancel, *spec.on_failure)
     )
 

@@ -15,9 +15,8 @@ from dataclasses import dataclass, field, replace
 
 import msgspec
 
-from muster.core.coordinator.requests.job_checks import MOST_STEPS, NOT_UPGRADED
+from muster.core.coordinator.requests.job_checks import MOST_STEPS
 from muster.core.types import CONFIRM, Step
-from muster.open_rmf.errors import Fault, RequestError
 from muster.open_rmf.work import GO, USUAL_STOPS, Job, Work
 
 _TOO_MANY_STOPS = re.compile(r'stops: (\S+) takes \d+ to (\d+), not (\d+)$')
@@ -27,15 +26,11 @@ _TOO_MANY_STOPS = re.compile(r'stops: (\S+) takes \d+ to (\d+), not (\d+)$')
 class Limits:
     """What a team has turned out not to take."""
 
-    has_missions: bool = True
-    """False while one of its robots runs a release without missions, labels and named robots."""
     most_stops: Mapping[str, int] = field(default_factory=dict)
     """By skill."""
 
     def after(self, reason: str) -> Limits:
         """With what a refusal teaches; equal to these if it is not about the form of a task."""
-        if reason == NOT_UPGRADED:
-            return replace(self, has_missions=False)
         found = _TOO_MANY_STOPS.search(reason)
         if found is None or int(found[3]) <= int(found[2]):
             return self
@@ -47,13 +42,8 @@ def plain_work(job: Job, limits: Limits) -> Work | None:
     first = job.steps[0]
     whole = replace(first, stops=tuple(stop for step in job.steps for stop in step.stops))
     is_uniform = all(replace(step, stops=()) == replace(first, stops=()) for step in job.steps)
-    # Robots without missions would ignore the heading of a walk.
     needs_steps = job.on_cancel or first.kind == CONFIRM or (first.kind == GO and first.parameters)
     can_join = len(job.steps) == 1 or (is_uniform and len(whole.stops) == len(job.steps))
-    if not limits.has_missions:
-        if needs_steps or not can_join:
-            raise RequestError(Fault.REFUSED, NOT_UPGRADED)
-        return whole
     most = limits.most_stops.get(first.kind, USUAL_STOPS if first.kind == GO else len(first.stops))
     return whole if can_join and not needs_steps and len(whole.stops) <= most else None
 

@@ -145,12 +145,7 @@ def _direct(request_id: RequestId, message: Any, fleet: Fleet) -> Request:
             f'robot is {robot!r}, but fleet {fleet.name} has {", ".join(sorted(fleet.robots))}',
         )
     spec = _spec(message['request'], direct.request, fleet)
-    if not fleet.limits.has_missions and robot in fleet.robots[robot]:
-        # Earlier releases name a robot by a capability that only it has.
-        spec = msgspec.structs.replace(spec, capabilities=(robot,))
-    else:
-        spec = msgspec.structs.replace(spec, robot=robot)
-    return Submit(request_id, spec)
+    return Submit(request_id, msgspec.structs.replace(spec, robot=robot))
 
 
 def _end(request_id: RequestId, message: Any, fleet: Fleet) -> Request:
@@ -186,7 +181,7 @@ def _spec(given: Any, request: rmf.TaskRequest, fleet: Fleet) -> TaskSpec:
         earliest_start_s=_start(request.unix_millis_earliest_start_time, fleet),
         parameters=msgspec.json.encode((work.parameters if work else {}) | {KEPT: given}).decode(),
         requester=request.requester or 'Open-RMF',
-        labels=_labels(request.labels) if limits.has_missions else {},
+        labels=_labels(request.labels),
     )
     if work:
         return msgspec.structs.replace(spec, stops=work.stops, duration_s=work.duration_s)

@@ -162,7 +162,7 @@ class LostLog(_OfRobot, frozen=True, tag='lost_log'):
 
 
 class OldRelease(_OfRobot, frozen=True, tag='old_release'):
-    """From the start of the run the robot has no ledger features, as in release 0.1. It is stopped
+    """From the start of the run the robot has only the ledger features of 0.7.0. It is stopped
     at `at`, and started with all of them `lasts_s` later."""
 
 

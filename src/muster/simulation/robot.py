@@ -47,7 +47,7 @@ from muster.core.coordinator.base.events import (
 )
 from muster.core.coordinator.base.replica import Replica, belongs
 from muster.core.coordinator.base.sites import SitePrepared
-from muster.core.coordinator.base.wire import envelope_bytes, version_to_send
+from muster.core.coordinator.base.wire import VERSION, envelope_bytes
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.coordinator.peers.doorkeeper import Doorkeeper
@@ -603,7 +603,7 @@ class SimulatedRobot:
             me, incarnation, self.sent, effect.kind, effect.payload, effect.group
         )
         cover = Cover(
-            version_to_send(replica.ledger.enabled if replica else 0),
+            VERSION,
             self.config.team,
             me,
             effect.recipient,

@@ -9,6 +9,7 @@ import pytest
 
 from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.wire import encode_message
+from muster.core.ledger.features import SUPPORTED
 from muster.core.membership.messages import Heartbeat
 from muster.core.raft import Append, Entry
 from muster.core.types import ProtocolError, RobotReport
@@ -19,7 +20,9 @@ from .team import STEP_S, Team, cut_off, team_at_work, with_task
 def heartbeat(
     sender: str, incarnation: int, sent_at: float, battery: float, began_at: float = 0.0
 ) -> EnvelopeReceived:
-    beat = Heartbeat(sent_at=sent_at, report=RobotReport(battery=battery), began_at=began_at)
+    beat = Heartbeat(
+        sent_at=sent_at, report=RobotReport(battery=battery), began_at=began_at, features=SUPPORTED
+    )
     return EnvelopeReceived(sender, incarnation, 1, *encode_message(beat))
 
 

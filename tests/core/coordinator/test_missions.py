@@ -11,7 +11,6 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.base.events import BodySensed
-from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.missions import restart_point
 from muster.core.types import (
@@ -30,7 +29,7 @@ from muster.core.types import (
     TaskState,
 )
 
-from .team import SKILLS, Team, team_at_work
+from .team import SKILLS, team_at_work
 
 ID = 'task_0001'
 
@@ -297,17 +296,6 @@ def test_a_refusal_names_the_field(idle_team, request, spec, field):
     answer = ask(idle_team, Submit(request.node.name[-40:], spec))
     assert not answer.accepted
     assert answer.reason.startswith(field)
-
-
-def test_a_team_with_a_robot_of_an_earlier_release_refuses_missions():
-    team = Team()
-    old = team['r3']
-    old.config = dataclasses.replace(old.config, features=SUPPORTED & ~Feature.MISSIONS)
-    for name in team.robots:
-        team.boot(name)
-    team.run(25.0)
-    assert not ask(team, Submit('m', mission(GO))).accepted
-    assert ask(team, Submit('plain', PLAIN)).accepted
 
 
 def test_a_check_answers_as_a_submit_would_and_changes_nothing():

@@ -3,35 +3,21 @@
 
 """A patch changes only its fields, once, and stops no robot without need."""
 
-import dataclasses
-
 import pytest
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask, StopTask
-from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.patches import patch_of
 from muster.core.types import Amend, Cancel, Check, Patch, Stop, Submit, TaskSpec, TaskState
 
-from .team import WALL_S, Team, team_at_work
+from .team import WALL_S, team_at_work
 from .test_missions import BENCH, GO, ID, ask, end_step, started
 
 WAITING = TaskSpec(kind='go_to', stops=(Stop(place='shelf'),), earliest_start_s=WALL_S + 900)
 
 
-def upgrading():
-    team = Team()
-    old = team['r3']
-    old.config = dataclasses.replace(old.config, features=SUPPORTED & ~Feature.PATCHES)
-    for name in team.robots:
-        team.boot(name)
-    team.run(5.0)
-    return team
-
-
-@pytest.mark.parametrize('make', [team_at_work, upgrading])
-def test_changes_at_one_moment_are_all_kept(make):
-    team = make()
+def test_changes_at_one_moment_are_all_kept():
+    team = team_at_work()
     ask(team, Submit('q', WAITING))
     patches = (
         patch_of('a', ID, {'priority': 200}),
@@ -91,9 +77,7 @@ def test_a_running_mission_goes_on_with_a_new_priority_and_new_labels():
     assert team.task(ID).state is TaskState.DONE
 
 
-@pytest.mark.parametrize(
-    ('make', 'values'), [(team_at_work, {'steps': (BENCH,)}), (upgrading, {'priority': 250})]
-)
+@pytest.mark.parametrize(('make', 'values'), [(team_at_work, {'steps': (BENCH,)})])
 def test_other_changes_and_a_team_in_an_upgrade_stop_the_robot(make, values):
     team = started(GO, team=make())
     team.run(1.0)
@@ -133,8 +117,8 @@ def test_a_request_of_an_earlier_release_is_recognised(ids):
     assert ask(team, Submit(ids[1], WAITING, 'earliest_start_s=+900')).task_id == ID
 
 
-def test_a_patch_can_be_repeated_after_another_while_the_team_is_being_upgraded():
-    team = upgrading()
+def test_a_patch_can_be_repeated_after_another():
+    team = team_at_work()
     team.ask(Submit('q', WAITING))
     team.run(0.3)
     first = patch_of('a', ID, {'priority': 200})

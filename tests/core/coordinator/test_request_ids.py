@@ -12,7 +12,6 @@ import pytest
 from muster.core.coordinator.leader import oblivion
 from muster.core.ledger import receipts
 from muster.core.ledger.commands import CancelTask, ForgetTasks, SetLane, SubmitTask
-from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Cancel, Stop, TaskSpec, TaskState
@@ -87,21 +86,6 @@ def test_ids_and_outcomes_outlast_their_tasks() -> None:
         assert ended == [(done, TaskState.DONE), ('task_0002', TaskState.CANCELLED)]
         actions = [(one.by, one.operation) for batch in batches for one in batch.actions]
         assert actions[:3] == [('alice', 'submit'), ('alice', 'submit'), ('bob', 'cancel')]
-
-
-@pytest.mark.usefixtures('forgetful')
-def test_no_receipts_are_kept_while_a_robot_would_not_keep_them() -> None:
-    team = Team()
-    team['r3'].config = replace(team['r3'].config, features=SUPPORTED & ~Feature.RECEIPTS)
-    for name in team.robots:
-        team.boot(name)
-    team.run(2.5)
-    task_id, worker = with_task(team)
-    team.end(worker, task_id, 1)
-    ledger = team[team.leader].machine.ledger
-    team.run_until(lambda: not ledger.tasks)
-    assert not ledger.receipts.pack()
-    assert ledger.outcomes is None
 
 
 @pytest.mark.usefixtures('forgetful')

@@ -9,7 +9,7 @@ import pytest
 
 from muster.core.coordinator.stop_relay import ROUTINE_S, URGENT_S, StopRelay, stoppable
 from muster.core.ledger import commands as c
-from muster.core.ledger.features import SUPPORTED, Feature
+from muster.core.ledger.features import SUPPORTED
 from muster.core.ledger.ledger import Ledger
 from muster.core.stops.keeper import StopKeeper
 from muster.core.types import RobotProfile
@@ -50,13 +50,6 @@ def test_a_stop_in_the_ledger_stops_the_robot():
     member.ledger.apply(c.SetStops(other.known))
     member.tick(1)
     assert member.keeper.is_stopped and member.keeper.is_committed('stop', ('a',))
-
-
-def test_a_peer_of_a_release_without_stops_is_not_told():
-    member = Member(SUPPORTED - Feature.STOPS)
-    member.ledger.features['c'] = SUPPORTED
-    member.keeper.stop('stop', (), 1)
-    assert member.tick(1) == 'c'
 
 
 @pytest.mark.parametrize('is_of_units', [False, True])

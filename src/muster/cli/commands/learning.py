@@ -37,7 +37,7 @@ def status(as_json: bool) -> None:
     if as_json:
         print_json({'learning': msgspec.to_builtins(learned)})
     elif learned is None:
-        echo('the team does not learn: a robot has `learning: false`, or an older release')
+        echo('the team does not learn: a robot has `learning: false`')
     else:
         _show(learned)
 

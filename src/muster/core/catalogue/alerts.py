@@ -201,13 +201,6 @@ MEMBER_ALERTS = {
         'Free [space](docs/reference/limits.md#disk-space) or replace the disk. Until then, this '
         "robot's attempts that give files fail",
     ),
-    'floor_unprotected': AlertKind(
-        'The robot stands and takes no work, because a member was last heard with release 0.2 or '
-        'older; raised after 20 s',
-        'Upgrade and start the member that ran the old release, or have it leave. Until then '
-        'robots of this release stand. A rolling upgrade [goes through '
-        '0.3.0](docs/reference/upgrading.md#older-releases)',
-    ),
     'input_incompatible': AlertKind(
         "A node publishes one of the robot's inputs with a type or QoS that cannot be heard",
         'Change the publisher that it names',
@@ -287,7 +280,8 @@ MEMBER_ALERTS = {
     ),
     'other_release': AlertKind(
         'A peer is refused because its release is too old or too new; names it',
-        '[Upgrade](docs/reference/upgrading.md#upgrade) the older robot',
+        '[Upgrade](docs/reference/upgrading.md#upgrade) the older robot. If its release is older '
+        'than 0.7.0, stop all robots and upgrade them together',
     ),
     'planner_not_ready': AlertKind(
         "A robot has stood for 10 s while the team's leader compiles its traffic planner",

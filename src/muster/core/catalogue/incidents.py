@@ -92,7 +92,6 @@ KINDS = {
     'files_differ': IncidentKind('The robots have different files', 'low', is_shared=True),
     'files_unwritable': IncidentKind('{name} cannot store files'),
     'floor_blocked': IncidentKind('The way is blocked by {name}', 'high'),
-    'floor_unprotected': IncidentKind('An old release holds robots up', 'high', is_shared=True),
     'input_incompatible': IncidentKind('{name} cannot hear an input', 'high'),
     'input_unstamped': IncidentKind('A detector of {name} has wrong stamps', 'low'),
     'internal_error': IncidentKind('The software of {name} has failed', 'high'),

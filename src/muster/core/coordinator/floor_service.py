@@ -24,7 +24,6 @@ from muster.core.coordinator.base.effects import Effect, GrantFloor, Warn
 from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.base.standstill import old_member
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.team_queues import team_queues
@@ -47,7 +46,7 @@ from muster.core.floor.messages import (
 from muster.core.floor.walker import Walker
 from muster.core.floor.work import Work
 from muster.core.ledger.commands import SetFloor
-from muster.core.ledger.features import Feature
+from muster.core.ledger.features import BASELINE
 from muster.core.queues import TeamQueues
 from muster.core.services.interface import NO_SERVICES, Services, Source
 from muster.core.site.rules import RouteConditions
@@ -68,14 +67,8 @@ IDLE_ROUND_S = 0.5
 QUEUES_S = 2.0
 """[s] between two summaries of the queues of all squads."""
 PROPOSAL = 'floor'
-OF_THE_FLOOR = frozenset({*ALERTS, 'floor_unprotected'})
+OF_THE_FLOOR = frozenset(ALERTS)
 """Its alerts. They outlast a change of squad, as the service does."""
-UNPROTECTED_S = 20.0
-UNPROTECTED = (
-    '{} was last heard with release 0.2 or older, which holds no floor, so robots of this release '
-    'stand and take no work; upgrade and start it, or dismiss it with `muster leave`. To keep '
-    'working during an upgrade, first bring all robots to release 0.3.0'
-)
 
 
 @dataclass
@@ -168,7 +161,6 @@ class FloorService:
         self._explain = explain
         self._lost_at: dict[RobotId, float] = {}
         """Work time since which the ledger has had each member as lost, whoever led."""
-        self._missing_since = math.inf
         self._alerts: dict[str, str] = {}
 
     @property
@@ -211,8 +203,6 @@ class FloorService:
             self._report(coordinator, now)
             self._note_losses(coordinator, at.work)
         self.due = self._reports_at
-        if self._grant is None or self._missing_since < math.inf:
-            self._warn_of_old_member(coordinator, now)
         for _ in range(2):  # the leader's own report and its answer
             for message in self.outbox.take_own():
                 self._deliver(self._me, (0, 0), message, coordinator, now)
@@ -333,17 +323,7 @@ class FloorService:
         if not self._is_enforced:
             self._is_enforced = True
             self.outbox.grant_floor(GrantFloor(None, -math.inf))
-        return coordinator.ledger.all_have(Feature.FLOOR)
-
-    def _warn_of_old_member(self, coordinator: Coordinator, now: float) -> None:
-        """Every robot raises this alert, because the leader may be the old one."""
-        top, wait = self._top(), old_member(coordinator.ledger)
-        is_missing = bool(top and top.leader and not top.ledger.all_have(Feature.FLOOR))
-        is_missing |= wait is not None
-        self._missing_since = min(self._missing_since, now) if is_missing else math.inf
-        is_due = now - self._missing_since > UNPROTECTED_S
-        text = UNPROTECTED.format((wait and wait.blocked_by) or 'a member') if is_due else ''
-        self._warn(Warn('floor_unprotected', is_due, text))
+        return coordinator.ledger.all_have(BASELINE)
 
     def _find_controller(self, now: float) -> RobotId:
         top = self._top()
@@ -384,9 +364,7 @@ class FloorService:
     def _follow_term(self, now: float) -> Replica | None:
         """The replica, if this robot controls the floor; `now` is work time."""
         top = self._top()
-        if top is None or not (
-            top.is_awake and top.is_settled and top.ledger.all_have(Feature.FLOOR)
-        ):
+        if top is None or not (top.is_awake and top.is_settled):
             self.controller, self._clients = None, {}
             for code in filter(self._alerts.get, ALERTS):
                 self._warn(Warn(code, False, ''))

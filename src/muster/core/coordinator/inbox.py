@@ -193,7 +193,9 @@ class Inbox:
             case Append() | AppendReply():  # most frequent, so tried first
                 self._on_raft(sender, message, now)
             case Heartbeat():
-                if leadership is not None:
+                if reason := shortfall(self._replica.ledger.enabled, message.features):
+                    self._release_alert.refused(sender, reason, now.steady)
+                elif leadership is not None:
                     leadership.heard(sender, incarnation, message, now)
             case Grant():
                 if sender == self.leader:

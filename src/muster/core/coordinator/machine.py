@@ -366,6 +366,7 @@ class Coordinator:
         self._role.forward_due(leader, self.replica, now)
         self._lookout.tick(self.watch, self.slowdown, now.steady)
         self._name_watch.tick(now.steady, self.config.poll_scale)
+        self.release_alert.check_members(self.ledger, self.config.me, self.incarnation, now.steady)
         self.release_alert.tick(now.steady)
         if self.replica.is_awake:
             self._disk_alert.tick(now.steady)

@@ -19,7 +19,6 @@ from muster.core.floor.evacuation import RollCall
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
-from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import awaited_partners
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
@@ -169,7 +168,7 @@ def _with_steps(line: Line, ledger: Ledger) -> Line:
     remedies = []
     for one in line.remedies:
         task = ledger.tasks.get(str(one.arguments.get('task_id')))
-        if one.operation == 'confirm' and task and task.progress and ledger.all_have(Feature.JOBS):
+        if one.operation == 'confirm' and task and task.progress:
             one = Remedy(
                 one.label, one.operation, one.arguments | {'step': str(task.progress.step + 1)}
             )

@@ -19,7 +19,6 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.wire import decode_message
 from muster.core.ledger.commands import SetStops
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.stops.keeper import StopKeeper
 from muster.core.stops.table import NO_STOPS, Stops
@@ -104,8 +103,7 @@ class StopRelay:
             return ()
         known = keeper.known
         is_pending = known.open != committed.open
-        may_commit = is_pending and ledger.all_have(Feature.STOPS)
-        if may_commit and top is not None and top.is_awake and top.is_settled:
+        if is_pending and top is not None and top.is_awake and top.is_settled:
             top.propose('stops', SetStops(known.summary(committed.open)))
         answers, self._answers = self._answers, {}
         if squad.is_awake:
@@ -117,16 +115,10 @@ class StopRelay:
         return self.outbox.drain(now)
 
     def _recipients(self, known: Stops, squad: Replica, is_pending: bool) -> list[RobotId]:
-        peers = sorted(one for one in self._peers() if _may_understand(one, squad.ledger))
+        peers = sorted(self._peers())
         if known.open != self._told.open:
             return peers
         if not (peers and (known.open or is_pending)):
             return []
         self._last_peer = next((one for one in peers if one > self._last_peer), peers[0])
         return [x for x in peers if x == self._last_peer or (is_pending and x == squad.leader)]
-
-
-def _may_understand(peer: RobotId, ledger: Ledger) -> bool:
-    """An older release would warn of the message. Before the first commit nobody can tell."""
-    features = ledger.enabled | ledger.features.get(peer, 0)
-    return not ledger.roster or bool(features & Feature.STOPS)

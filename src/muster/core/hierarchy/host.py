@@ -232,7 +232,7 @@ class Host:
                 fallen = traffic.progress.fallen
             self.alerts.hear(x for one in traffic.services for x in one.alerts(now))
         at = self.time.of(now)
-        self._episodes.look(top.ledger, self.alerts.shown(top), fallen, at)
+        self._episodes.look(top.ledger, top.ledger.alerts, fallen, at)
         if not self.alerts.tick(top, at):
             return ()
         return self._follow_proposals(now)
@@ -433,7 +433,7 @@ class Host:
         board = draw_board(group, view, replica, self.config, fallen)
         if group:
             return board
-        alerts, episodes = self.alerts.shown(replica), self._episodes.shown
+        alerts, episodes = replica.ledger.alerts, self._episodes.shown
         controls = msgspec.structs.replace(board.controls, alerts=alerts, episodes=episodes)
         for service in self.services:
             controls = service.show(controls)

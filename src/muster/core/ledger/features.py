@@ -14,20 +14,9 @@ feature, the team's leader enables it with one ledger entry, and the squads copy
 robot uses the feature before then. The ledger's rules depend only on that entry and not on the
 roster, because a leader of an older release would drop the roster's record from its snapshots.
 
-While a robot of release 0.1 is a member, a team differs as follows.
-
-- Missions, schedules, labels, named robots: A 0.2 leader refuses these requests. A 0.1 leader
-  mistakes their fields (`_muster`) for a parameter of the skill, so finish the upgrade before you
-  send any. The Open-RMF adapter resubmits a refused mission in a form that the team accepts.
-- Aisles: Robots do not reserve them.
-- Learning: It has not started.
-- Request ids: Only the newest 5,000 are remembered.
-- Urgent tasks: A 0.1 robot does not bid when its schedule is full, and does not interrupt a task.
-- Trades between squads: A squad with a 0.1 leader does not take part.
-- Shared inference: A 0.1 robot gets only requests that came through `infer`, not through
-  `infer_tensors`.
-- Envelopes: They carry protocol version 1, which 0.1 requires, and version 2 afterwards. Release
-  0.2 accepts both.
+`BASELINE` needs no such question outside the ledger: a leader enables it before it does anything
+else, and robots that lack it are refused. The ledger's own rules still ask, so that older logs
+replay to the same state.
 """
 
 from __future__ import annotations
@@ -115,6 +104,8 @@ class Feature(enum.IntFlag):
 _ALL = sum(Feature)
 SUPPORTED = _ALL - Feature.LEARNING
 """The features that every robot of this release offers."""
+BASELINE = 2 * int(Feature.LOAD_MOVES) - 1 - int(Feature.LEARNING)
+"""The features of release 0.7.0, the oldest that works in one team with this one."""
 UNHEARD_S = 1.0
 """[s] after its election for which a leader waits for members that have never been heard. It then
 enables features without them, and they must come with this release."""
@@ -136,8 +127,12 @@ def names(features: int) -> str:
 
 def shortfall(enabled: int, offered: int) -> str:
     """Why a robot that offers these features cannot be in the team; empty if it can."""
-    # A release that has roll-outs can read the learned model too, so learning can be turned off.
-    lacking = enabled & ~offered & ~int(Feature.LEARNING if offered & Feature.ROLLOUTS else 0)
+    if BASELINE & ~offered:
+        return (
+            'its release of muster is older than 0.7.0: stop all robots, install this release on '
+            'each, and start them again; their data opens'
+        )
+    lacking = enabled & ~offered & ~int(Feature.LEARNING)  # Learning can be turned off.
     if not lacking:
         return ''
     return (

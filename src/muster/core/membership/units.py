@@ -79,8 +79,8 @@ class Summary(msgspec.Struct, frozen=True, array_like=True):
     """The mean of what the robots have learned of their walking."""
     released: dict[RobotId, int] = {}
     """Those of `Duty.leaving` that have neither work nor a vote in the unit."""
-    can_dismiss: bool = False
-    """All robots that are present have `Feature.SQUADS`."""
+    can_dismiss: bool = True
+    """Not read. It keeps the positions of the fields after it, as release 0.7.0 expects."""
     waits: dict[TaskId, float] = {}
     """[s] for which the unit is to keep these tasks if it falls silent."""
     # Release 0.7 sends a tuple of numbers in the next position, which decoding skips.

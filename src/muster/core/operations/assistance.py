@@ -12,7 +12,6 @@ The status is 409 while the robot may not be driven, also for a moment after `ta
 from __future__ import annotations
 
 from muster.core import types
-from muster.core.ledger.features import Feature
 from muster.core.operations.row import Cli, Http, Operation, Role, Ros
 
 _ROUTE = Http(
@@ -32,7 +31,6 @@ def _answer(action: types.HelpAction, said: str, text: str, words: str = '') -> 
         types.AnswerHelp,
         Role.OPERATOR,
         fixed={'action': action},
-        feature=Feature.CONTROLS,
         command='AnswerHelp',
         ros=Ros('ANSWER_HELP', robot='robot', action='spec.kind', help_id='task_id'),
         http=_ROUTE,
@@ -45,7 +43,6 @@ ROWS = (
         'acknowledge',
         types.AcknowledgeAlert,
         Role.OPERATOR,
-        feature=Feature.CONTROLS,
         command='AcknowledgeAlert',
         ros=Ros('ACKNOWLEDGE', robot='robot', code='task_id'),
         http=Http(

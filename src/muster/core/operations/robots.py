@@ -9,7 +9,6 @@ from functools import partial
 from typing import Protocol
 
 from muster.core import types
-from muster.core.ledger.features import Feature
 from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
 from muster.core.text import no_such_robot
 
@@ -38,11 +37,6 @@ def _can_charge(request: types.ChargeNow, team: Team) -> str:
 
 def _can_leave(request: types.Leave, team: Team) -> str:
     robot, ledger = request.robot, team.ledger
-    if ledger.is_of_units and not ledger.all_have(Feature.SQUADS):
-        return (
-            f'{robot} cannot leave a team of several squads while a member has release 0.3 or '
-            'older; upgrade the members that run, and first dismiss those that are lost'
-        )
     if set(team.robots) == {robot}:
         return f'{robot} is the last robot of the team: stop it instead'
     # A robot whose squad was dissolved while it was away is known only by its floor.
@@ -88,7 +82,6 @@ _pause = partial(
     Operation,
     request=types.PauseRobot,
     role=Role.OPERATOR,
-    feature=Feature.CONTROLS,
     command='PauseRobot',
     http=Http(
         'PUT',
@@ -97,7 +90,7 @@ _pause = partial(
         body='RobotPauseModel',
     ),
 )
-_order = partial(Operation, role=Role.OPERATOR, feature=Feature.EDITIONS, check=_is_member)
+_order = partial(Operation, role=Role.OPERATOR, check=_is_member)
 _pin = partial(
     Operation,
     request=types.Pin,

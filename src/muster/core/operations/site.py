@@ -8,7 +8,6 @@ from __future__ import annotations
 from functools import partial
 
 from muster.core import types
-from muster.core.ledger.features import Feature
 from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
 from muster.core.site.rules import lane
 
@@ -65,7 +64,6 @@ ROWS = (
         'clear_floor',
         types.ClearFloor,
         Role.OPERATOR,
-        feature=Feature.FLOOR,
         command='ClearFloor',
         ros=Ros('CLEAR_FLOOR', robot='robot'),
         http=Http(
@@ -86,7 +84,6 @@ ROWS = (
         'apply_site',
         types.ApplySite,
         Role.OPERATOR,
-        feature=Feature.CONTROLS,
         command='SetSite',
         ros=Ros('APPLY_SITE'),
         cli=Cli('site apply'),

@@ -9,7 +9,6 @@ import json
 from typing import Any
 
 from muster.core import types
-from muster.core.ledger.features import Feature
 from muster.core.operations.row import Cli, Http, Operation, Role, Team
 
 MOST_VALUE_BYTES, MOST_TEXT = 2048, 300
@@ -43,7 +42,6 @@ ROWS = (
         'report_station',
         types.ReportStation,
         Role.DISPATCHER,
-        feature=Feature.JOBS,
         check=_check_report,
         http=Http('PUT', '/stations/{name}', "Report a station's state."),
         cli=Cli(
@@ -65,7 +63,6 @@ ROWS = (
         'report_command',
         types.ReportCommand,
         Role.DISPATCHER,
-        feature=Feature.JOBS,
         check=lambda report, team: values_flaw(report.values, report.detail),
         http=Http(
             'POST',

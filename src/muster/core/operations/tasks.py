@@ -8,35 +8,12 @@ from __future__ import annotations
 from functools import partial
 
 from muster.core import types
-from muster.core.ledger.features import Feature
-from muster.core.missions import has_rules
 from muster.core.operations.row import Cli, Http, Operation, Role, Ros
 from muster.core.operations.stations import VALUES_OPTION, values_flaw
 
-
-def _feature_of_spec(request: types.Submit | types.Amend | types.Patch | types.Check) -> int:
-    spec = request.spec
-    is_new = spec.steps or spec.robot or spec.labels or spec.is_interruptible
-    return Feature.JOBS if spec.steps and has_rules(spec) else Feature.MISSIONS if is_new else 0
-
-
-def _feature_of_schedule(request: types.SetSchedule) -> int:
-    if request.schedule.whenever or has_rules(request.schedule.spec):
-        return Feature.JOBS
-    return Feature.CONTROLS if request.schedule.skips_if_open else Feature.MISSIONS
-
-
-def _feature_of_confirmation(request: types.Confirm) -> int:
-    return Feature.JOBS if request.values or request.outcome != 'done' else Feature.MISSIONS
-
-
 _row = partial(Operation, role=Role.DISPATCHER)
-_work = partial(
-    _row, feature=_feature_of_spec, check=lambda request, team: team.check_work(request)
-)
-_interrupt = partial(
-    _row, request=types.Interrupt, feature=Feature.MISSIONS, command='InterruptTask'
-)
+_work = partial(_row, check=lambda request, team: team.check_work(request))
+_interrupt = partial(_row, request=types.Interrupt, command='InterruptTask')
 
 ROWS = (
     _work('submit', types.Submit, command='SubmitTask', ros=Ros('SUBMIT'), cli=Cli('submit')),
@@ -85,7 +62,6 @@ ROWS = (
     _row(
         'revive',
         types.Revive,
-        feature=Feature.EDITIONS,
         http=Http(
             'POST',
             '/tasks/{task_id}/revive',
@@ -104,7 +80,6 @@ ROWS = (
     _row(
         'confirm',
         types.Confirm,
-        feature=_feature_of_confirmation,
         check=lambda request, team: values_flaw(request.values),
         command='ConfirmTask',
         ros=Ros('CONFIRM', task_id='task_id'),
@@ -160,7 +135,6 @@ ROWS = (
     _work(
         'set_schedule',
         types.SetSchedule,
-        feature=_feature_of_schedule,
         command='SetSchedule',
         ros=Ros('SET_SCHEDULE'),
         cli=Cli('schedule add', 'the schedule is set'),
@@ -168,7 +142,6 @@ ROWS = (
     _row(
         'remove_schedule',
         types.RemoveSchedule,
-        feature=Feature.MISSIONS,
         command='RemoveSchedule',
         ros=Ros('REMOVE_SCHEDULE', name='task_id'),
         http=Http(
@@ -183,12 +156,10 @@ ROWS = (
     _work(
         'save_job',
         types.SaveJob,
-        feature=lambda job: Feature.JOBS if has_rules(job.spec) else Feature.KEPT_WAITS,
     ),
     _row(
         'remove_job',
         types.RemoveJob,
-        feature=Feature.KEPT_WAITS,
         http=Http('DELETE', '/jobs/{name}', 'Forget a saved job.'),
     ),
 )

@@ -8,7 +8,6 @@ from __future__ import annotations
 from functools import partial
 
 from muster.core import types
-from muster.core.ledger.features import Feature
 from muster.core.operations.row import Cli, Http, Operation, Role, Ros
 
 _pause = partial(
@@ -18,9 +17,7 @@ _pause = partial(
     command='SetPause',
     http=Http('PUT', '/pause', 'Pause the team, or let it go on.', 'set_pause', 'PauseModel'),
 )
-_evacuation = partial(
-    Operation, request=types.SetEvacuation, feature=Feature.CONTROLS, command='SetEvacuation'
-)
+_evacuation = partial(Operation, request=types.SetEvacuation, command='SetEvacuation')
 _PAUSED = 'the team is paused: {}; `muster resume` ends it'
 
 ROWS = (
@@ -46,7 +43,6 @@ ROWS = (
         'shutdown',
         types.ShutDown,
         Role.OPERATOR,
-        feature=Feature.SHUTDOWN,
         http=Http('POST', '/shutdown', 'Prepare the team for being switched off.'),
         cli=Cli(
             'shutdown',
@@ -94,7 +90,6 @@ ROWS = (
         'set_time',
         types.SetTime,
         Role.ADMIN,
-        feature=Feature.TIME_STEPS,
         command='SetTime',
         ros=Ros('SET_TIME', to='task_id'),
         http=Http('PUT', '/time', 'Correct team time.', body='TimeModel'),
@@ -104,7 +99,6 @@ ROWS = (
         'note_delivery',
         types.NoteDelivery,
         Role.DISPATCHER,
-        feature=Feature.CONTROLS,
         command='NoteDelivery',
         ros=Ros('NOTE_DELIVERY', delivery='task_id'),
         is_forwarded=False,
@@ -113,7 +107,6 @@ ROWS = (
         'find_load',
         types.FindLoad,
         Role.OPERATOR,
-        feature=Feature.LOAD_HISTORY,
         check=lambda request, team: (
             ''
             if request.place in team.roadmap.places
@@ -126,7 +119,6 @@ ROWS = (
         'remove_load',
         types.RemoveLoad,
         Role.OPERATOR,
-        feature=Feature.LOAD_HISTORY,
         http=Http('POST', '/loads/removed', 'Say that a load has left the site.'),
         cli=Cli('load removed', '{name} is gone', 'Say that the load NAME has left the site.'),
     ),
@@ -134,7 +126,6 @@ ROWS = (
         'skip_delivery',
         types.SkipDelivery,
         Role.OPERATOR,
-        feature=Feature.KEPT_WAITS,
         http=Http('POST', '/webhooks/{name}/skip', 'Have a stalled webhook go on.'),
         cli=Cli(
             'webhook skip',

@@ -35,12 +35,10 @@ from muster.core.coordinator.base.events import (
     StorageFailed,
 )
 from muster.core.coordinator.base.views import DiskView
-from muster.core.coordinator.base.wire import version_to_send
 from muster.core.coordinator.floor_service import OF_THE_FLOOR
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
-from muster.core.ledger.features import Feature
 from muster.core.ledger.history import Archive
 from muster.core.ledger.task_index import RESTORED, TaskIndex
 from muster.core.remedies import Remedy
@@ -336,7 +334,6 @@ class Driver:
 
     def _note_life(self, machine: Host) -> None:
         """A robot that another squad takes in begins a new life without a new process."""
-        self._mail.version = version_to_send(machine.coordinator.ledger.enabled)
         if machine.coordinator is not self._coordinator:
             self._coordinator = machine.coordinator
             self._event_log.end(self._raised - OF_THE_FLOOR, 'the robot has joined a squad')
@@ -386,10 +383,8 @@ class Driver:
                 self._mail.serve(self._peers)
         if machine.is_about_to_plan:
             self._searcher.prepare()
-        # A member of a release without this feature would warn of the watch's invitations.
-        if machine.coordinator.ledger.all_have(Feature.KEPT_WAITS):
-            for ended in self._mail.ended_processes(now.steady):
-                self._perform(machine.step(ended, now))
+        for ended in self._mail.ended_processes(now.steady):
+            self._perform(machine.step(ended, now))
         self._skills.tick()
         self._computer.tick()
         self._surveyor.tick(machine.coordinator, now.steady)

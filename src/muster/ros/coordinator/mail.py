@@ -26,7 +26,7 @@ from muster.core.coordinator.base.effects import Report, Send
 from muster.core.coordinator.base.events import EnvelopeReceived, ProcessEnded
 from muster.core.coordinator.base.wire import (
     NAMESAKE,
-    OLDEST_VERSION,
+    VERSION,
     envelope_bytes,
     version_refusal,
 )
@@ -45,7 +45,7 @@ from muster.runtime.processes.exit_watch import ExitWatch
 
 NOTICE = 'generation'
 """The kind of an empty envelope that only tells an earlier generation of the team of this one.
-With a payload it is an invitation of `ExitWatch`, which release 0.4.0 ignores under this kind."""
+With a payload it is an invitation of `ExitWatch`."""
 NOTICE_S = 0.5
 """[s] between two of them to one robot."""
 EXITS_S = 0.1
@@ -79,8 +79,6 @@ class Mail:
         addresses: tuple[str, ...] = (LOOPBACK,),
     ) -> None:
         self.doorkeeper = doorkeeper
-        self.version = OLDEST_VERSION
-        """Of the protocol, in the envelopes that it sends."""
         self.on_other_release: Callable[[RobotId, str], None] = lambda robot, reason: None
         """Called when a peer is refused for its protocol version."""
         self.generation = 0
@@ -186,7 +184,7 @@ class Mail:
         publisher = self._way_to(effect.recipient) if effect.recipient else self._to_squad
         self.sent += 1
         cover = Cover(
-            version=self.version,
+            version=VERSION,
             team=team_label(self._config.team, self.generation),
             sender=self._config.me,
             recipient=effect.recipient,

@@ -11,7 +11,7 @@ from functools import partial
 
 from muster.core.coordinator.base.replica import decode_records
 from muster.core.ledger.commands import RecordLog, encode_command
-from muster.core.ledger.features import SUPPORTED
+from muster.core.ledger.features import BASELINE, SUPPORTED, Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft import Entry, Snapshot
 from muster.core.types import GroupId, RobotId
@@ -29,7 +29,7 @@ class Maintenance:
         for fault in faults:
             if isinstance(fault, OldRelease):
                 robot = shared.robots[fault.robot]
-                robot.config = replace(robot.config, features=0)
+                robot.config = replace(robot.config, features=BASELINE)
 
     def lose_log(self, fault: LostLog) -> None:
         """Replace a robot's logs, as soon as its peers have recorded a start that the replacement
@@ -64,8 +64,7 @@ class Maintenance:
         for name, robot in self._shared.robots.items():
             for replica in robot.host.replicas.values() if robot.host else ():
                 ledger = replica.ledger
-                has_cargo = any(task.cargo for task in ledger.tasks.values())
-                is_used = ledger.enabled or ledger.blockers or ledger.logs or has_cargo
+                is_used = ledger.enabled & ~(BASELINE | int(Feature.LEARNING))
                 has_left = old in ledger.roster and old not in ledger.members
                 if is_used and not (has_left or self._shared.robots[old].contacts):
                     self._shared.referee.fail(

@@ -28,7 +28,6 @@ from muster.core.ledger.commands import (
     ReadyForTask,
     ReserveResources,
 )
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task, wants_credit
 from muster.core.types import RobotId, TaskId, TaskState
@@ -86,9 +85,7 @@ class Claims:
             for claim in self._open.values():
                 if isinstance(claim, EndTask) and claim.task_id == self.withheld:
                     continue
-                # A leader without the feature would drop the whole envelope, heartbeat included.
-                if not isinstance(claim, NoteCargo) or self._ledger.all_have(Feature.CARGO):
-                    self._outbox.send(leader, ClaimMade(claim))
+                self._outbox.send(leader, ClaimMade(claim))
 
     def next_tick(self) -> float:
         return self._due if self._open else math.inf
@@ -112,7 +109,7 @@ class Claims:
             case FreeResources(number=number):
                 return number in ledger.reservations
             case DescribeRobot(profile=profile, files=files):
-                keeps_files = ledger.all_have(Feature.FILES) and self._me in ledger.members
+                keeps_files = self._me in ledger.members
                 is_unrecorded = keeps_files and bool(files) and ledger.files.get(self._me) != files
                 return is_unrecorded or ledger.members.get(self._me, profile) != profile
             case CreditTask(task_id=task_id):

@@ -120,7 +120,7 @@ class CoordinatorConfig:
     obstacle_at: Callable[[Pose2D], str] = _nothing
     """What leaves no room to stand at a pose; empty where there is room."""
     features: int = SUPPORTED
-    """The ledger features that this robot offers; fewer only to simulate an earlier release."""
+    """The ledger features that this robot offers; fewer only to simulate the release before."""
     request_memory_s: float = 7 * 86400.0
     """[s] for which a request id is recognised. Longer: 20 bytes more per request in snapshots."""
     most_open_tasks: int = field(default=100_000, kw_only=True)

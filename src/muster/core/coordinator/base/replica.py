@@ -35,12 +35,13 @@ from muster.core.coordinator.base.wire import RaftMessage
 from muster.core.ledger.commands import (
     Command,
     CreditTask,
+    EnableFeatures,
     RecordLog,
     RecoverTeam,
     decode_command,
     encode_command,
 )
-from muster.core.ledger.features import SUPPORTED, Feature, shortfall
+from muster.core.ledger.features import BASELINE, SUPPORTED, shortfall
 from muster.core.ledger.ledger import Applied, Ledger, RosterEntry
 from muster.core.ledger.robots import LIVES_APART
 from muster.core.membership.admission import Admission
@@ -281,7 +282,6 @@ class Replica:
         self._boot_sequence: int | None = None
         self.is_awake = False
         """The incarnation is durable and the disk works: the robot may speak."""
-        self._tells_identity = bool(features & Feature.LOG_IDENTITY)
         self._known_logs: dict[RobotId, KnownLog] = {}
         """As last told to each peer, until the log or the ledger changes."""
         self._is_own_log_in_order = False
@@ -324,7 +324,10 @@ class Replica:
 
     @property
     def is_settled(self) -> bool:
-        """It leads, and its ledger holds all that was committed before it did."""
+        """It leads, and its ledger holds all that was committed before it did, and `BASELINE`."""
+        return self._has_applied_own_term() and self.ledger.all_have(BASELINE)
+
+    def _has_applied_own_term(self) -> bool:
         state = self.raft.state
         return state.leader == state.config.me and self.applied_term == state.term
 
@@ -460,12 +463,10 @@ class Replica:
 
     def _record_log(self, robot: RobotId, own: KnownLog) -> None:
         is_news = self._is_unrecorded(robot, own.incarnation)
-        if is_news and self.is_settled and self.ledger.all_have(Feature.LOG_IDENTITY):
+        if is_news and self.is_settled:
             self.propose(f'log {robot}', RecordLog(robot, own.incarnation, own.mark))
 
     def _with_identity(self, recipient: RobotId, message: RaftMessage) -> RaftMessage:
-        if not self._tells_identity:
-            return message
         if isinstance(message, _WITH_KNOWN_LOG):
             known, index = self._known_logs.get(recipient), self.raft.acknowledged_by(recipient)
             if known is None or known.acknowledged != index:
@@ -597,6 +598,8 @@ class Replica:
                 for key, index in self._under_way.items()
                 if index == 0 or index > self.applied_index
             }
+        if not self.ledger.all_have(BASELINE) and self._has_applied_own_term():
+            self.propose('baseline', EnableFeatures(BASELINE, self.ledger.last_stamp))
         is_long = self.applied_index - self.raft.log.snapshot.index >= self._compact_every
         if is_long and self._snapshot is None and not self.has_left:
             self._snapshot = self.applied_index, self.ledger.encode_in_slices()

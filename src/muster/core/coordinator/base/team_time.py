@@ -20,7 +20,7 @@ from __future__ import annotations
 
 import math
 
-from muster.core.ledger.features import Feature
+from muster.core.ledger.features import BASELINE
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.clocks import TOLERANCE_S, TimeTold
 from muster.core.time_steps import EARLIEST_DATE
@@ -67,7 +67,7 @@ class TeamTime:
         """Whether the team compares its wall clocks, and records corrections of its time."""
         wall = self._own.node + self.wall_set_by_s
         is_dated = max(self.now.node, wall, ledger.last_stamp) >= EARLIEST_DATE
-        return is_dated and ledger.all_have(Feature.TIME_STEPS)
+        return is_dated and ledger.all_have(BASELINE)
 
     def fits(self, ledger: Ledger) -> bool:
         """Whether the moments in a ledger can be compared with the time."""

@@ -194,7 +194,8 @@ Letter: TypeAlias = tuple[str, bytes]
 """Kind and payload of one message."""
 
 OLDEST_VERSION, VERSION = 1, 2
-"""The protocol versions that this release accepts: that of the release before it, and its own."""
+"""This release sends `VERSION`. Release 0.7.0 sends the same envelopes as version 1 until it has
+applied its log."""
 NAMESAKE = 'team.namesake'
 """All that a robot hears of its own name."""
 STOPS = 'team.stops'
@@ -270,21 +271,13 @@ _PAYLOADS = msgspec.msgpack.Decoder(tuple[bytes, ...])
 _DECODERS = {kind: msgspec.msgpack.Decoder(message) for kind, message in KINDS.items()}
 
 
-def version_to_send(enabled: int) -> int:
-    """The protocol version of a robot whose ledger has these features enabled.
-
-    Release 0.1 accepts only version 1. It is shut out once the team uses features that it lacks.
-    """
-    return VERSION if enabled else OLDEST_VERSION
-
-
 def version_refusal(version: int) -> str:
     """Why envelopes of a protocol version are refused, and the remedy; empty if they are not."""
     if OLDEST_VERSION <= version <= VERSION:
         return ''
     return (
         f'protocol version {version}, but this robot speaks {OLDEST_VERSION} to {VERSION}: '
-        f'upgrade {"this robot" if version > VERSION else "the sender"}, one release at a time'
+        f'upgrade {"this robot" if version > VERSION else "the sender"}'
     )
 
 

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import RuleHands
 from muster.core.coordinator.execution.work_state import WorkState
-from muster.core.ledger.features import Feature
+from muster.core.ledger.features import BASELINE
 from muster.core.ledger.loads.table import Location
 from muster.core.loads import CARRY, LIES_AT_M, PICK, UNNAMED
 from muster.core.stations import members_of, steps_of
@@ -36,7 +36,7 @@ class HandRules:
         # A command admits no hands: its mission may end while the machine still runs.
         station = current.station if current is not None and not current.command else ''
         basis = state.replica.applied_index, station, state.has_lease, state.report.is_fit
-        if basis == self._basis or not ledger.all_have(Feature.LOAD_MOVES):
+        if basis == self._basis or not ledger.all_have(BASELINE):
             return
         self._basis = basis
         if (

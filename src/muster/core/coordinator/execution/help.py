@@ -35,7 +35,6 @@ from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Running
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.stations import steps_of
 from muster.core.types import (
@@ -213,7 +212,7 @@ class Help:
         if task is None or running.is_alone or task.sets_out_together or task.trouble:
             return ''
         holds = self._ledger.holds(self._me, running.task_id, running.attempt)
-        if not (holds and self._ledger.all_have(Feature.CONTROLS)):
+        if not holds:
             return ''
         if end.outcome is Outcome.STOPPED:  # the coordinator may see a fall before the skill does
             if self.is_being_taken and not (running.stopping_because or report.has_fallen):

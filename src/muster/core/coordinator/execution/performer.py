@@ -46,7 +46,6 @@ from muster.core.ledger.commands import (
     DescribeRobot,
     EndTask,
 )
-from muster.core.ledger.features import Feature
 from muster.core.ledger.state import TOOL
 from muster.core.ledger.task import Task
 from muster.core.membership.lease import AuthorityLease
@@ -184,8 +183,6 @@ class Performer:
         running = self.state.matching(event.task_id, event.attempt)
         if running is None:
             return
-        if event.result is not None and not self._replica.ledger.all_have(Feature.CONTROLS):
-            event = msgspec.structs.replace(event, result=None)  # some replicas would drop it
         state, step = self.state, self._step
         if state.help.request is not None:
             state.help.drive_ended(event, now)

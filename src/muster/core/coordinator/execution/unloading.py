@@ -17,9 +17,7 @@ from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import WALK, CoordinatorConfig
 from muster.core.coordinator.base.events import Load
 from muster.core.coordinator.base.running import Errand, Running, walk
-from muster.core.ledger.cargo import without_event
 from muster.core.ledger.commands import NoteCargo
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.loads import FINDINGS, HANDLING, IN_HANDS, LIES_AT_M, PICK, LoadEvent, open_picks
 from muster.core.missions import DROP
@@ -177,9 +175,5 @@ class Unloading:
         return '' if is_wanted else 'the load is set down elsewhere'
 
     def _note(self, task_id: TaskId, cargo: Cargo, repeat: int) -> None:
-        kept = cargo if self._ledger.all_have(Feature.LOAD_HISTORY) else without_event(cargo)
-        if kept is not None and (self._ledger.all_have(Feature.LOAD_MOVES) or not kept.is_kept):
-            me, at = self._config.me, kept.at if self._ledger.all_have(Feature.QUEUES) else None
-            self._claims.make(
-                NoteCargo(task_id, me, replace(kept, robot=me, repeat=repeat, at=at))
-            )
+        me = self._config.me
+        self._claims.make(NoteCargo(task_id, me, replace(cargo, robot=me, repeat=repeat)))

@@ -42,7 +42,6 @@ from muster.core.ledger.commands import (
     SetIdleOrders,
 )
 from muster.core.ledger.controls import START_UP_S, Restarts, count_restarts
-from muster.core.ledger.features import Feature
 from muster.core.ledger.help_requests import is_help_news
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.model_versions import ModelReport
@@ -179,10 +178,10 @@ class LeaderTerm(abc.ABC):
             for key, command in self._rescue.due(fallen, standing, now):
                 self._replica.propose(key, command)
         for note in self.help_notes(now):
-            if self._ledger.all_have(Feature.CONTROLS) and is_help_news(self._ledger, note):
+            if is_help_news(self._ledger, note):
                 self._replica.propose(f'help {note.request.robot}', replace(note, at=now.node))
         blockers = self.blockers(now)
-        if blockers != self._ledger.blockers and self._ledger.all_have(Feature.BLOCKERS):
+        if blockers != self._ledger.blockers:
             self._replica.propose('blockers', SetBlockers(blockers, now.node))
         if review := due_review(self._config, self._ledger, now.node):
             self._replica.propose('stations', review)

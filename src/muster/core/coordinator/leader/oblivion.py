@@ -9,7 +9,6 @@ import math
 from collections.abc import Collection
 
 from muster.core.ledger.commands import ForgetTasks
-from muster.core.ledger.features import Feature
 from muster.core.ledger.forgetting import ANSWERS, long_over
 from muster.core.ledger.ledger import Ledger
 from muster.core.time_steps import time_ago
@@ -57,5 +56,4 @@ class Oblivion:
         old = long_over(ledger, KEPT, before)
         if (len(old) < WORTH and not has_surplus) or any(task.id in awaited for task in old):
             return None
-        remember_s = self._request_memory_s if ledger.all_have(Feature.RECEIPTS) else 0.0
-        return ForgetTasks(KEPT, before, now.node, remember_s)
+        return ForgetTasks(KEPT, before, now.node, self._request_memory_s)

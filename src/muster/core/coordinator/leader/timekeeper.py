@@ -36,7 +36,6 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.ledger.commands import StepTime
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.clocks import TOLERANCE_S, ClockReport, Reading, TimeTold
 from muster.core.time_steps import (
@@ -142,7 +141,7 @@ class Timekeeper:
         """Choose the time when no member knows it. Returns False while clocks are awaited."""
         time, ledger, readings = self._time, self._ledger, self.readings()
         last = ledger.last_stamp or _newest_task_stamp(ledger)
-        if not time.is_checked(ledger):
+        if not (last and time.is_checked(ledger)):  # A new team takes its first leader's clock.
             time.set(max(time.now.node, last), None)
             return True
         heard, waited_s = sum(count for _, count in readings), time.now.steady - self._began_at
@@ -151,7 +150,7 @@ class Timekeeper:
         # After a quick restart, a clock that is right can be a little behind the last stamp.
         later = [x for x, _ in readings if x >= last - TOLERANCE_S and _is_plausible(x, last)]
         at = _majority(readings, last, robots) or min(later, default=last)
-        is_guess = not later and last >= EARLIEST_DATE and ledger.all_have(Feature.KEPT_WAITS)
+        is_guess = not later and last >= EARLIEST_DATE
         begins_or_ends_guess = is_guess != bool(guessed_since(ledger.time_steps))
         if not self._is_top:
             time.set(at, None)

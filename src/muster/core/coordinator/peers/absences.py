@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from muster.core.coordinator.base.replica import Replica
 from muster.core.ledger.commands import KeepWork, LoseRobot
-from muster.core.ledger.features import Feature
 from muster.core.ledger.robots import is_crossing, kept_tasks, resumable, uncovered_tasks
 from muster.core.membership.watch import Watch
 from muster.core.types import Instant, RobotId, TaskId
@@ -24,7 +23,7 @@ def lose_key(member: RobotId) -> str:
 def record_waits(replica: Replica, member: RobotId, asked: dict[TaskId, float]) -> None:
     """Record the waits that a member asks for, so that later leaders know them."""
     ledger = replica.ledger
-    if not (asked or member in ledger.kept_work) or not ledger.all_have(Feature.RADIO):
+    if not (asked or member in ledger.kept_work):
         return
     waits = resumable(ledger, member, asked)
     if waits != kept_tasks(ledger, member) and ledger.is_present(member):

@@ -41,7 +41,7 @@ from muster.core.ledger.commands import (
     LetGo,
     LoseRobot,
 )
-from muster.core.ledger.features import Feature, shortfall
+from muster.core.ledger.features import shortfall
 from muster.core.ledger.ledger import Applied, RosterEntry
 from muster.core.ledger.robots import may_still_work
 from muster.core.ledger.state import Parting
@@ -165,7 +165,7 @@ class Registrar:
             is_unrecorded = self._ledger.features.get(robot, 0) != seen.features
             if is_new or (is_unrecorded and self.is_at_work(robot, seen.incarnation)):
                 join = JoinRobot(robot, seen.incarnation, now.node, seen.features)
-                if seen.follows_crash and self._ledger.all_have(Feature.STOPS):
+                if seen.follows_crash:
                     join = replace(join, follows_crash=True)
                 self._replica.propose(f'join {robot} {seen.incarnation}', join)
             record_waits(self._replica, robot, seen.waits)

@@ -8,6 +8,9 @@ from __future__ import annotations
 from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.standstill import outdated_members
+from muster.core.ledger.features import shortfall
+from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId
 
 CLEAR_S = 15.0
@@ -27,6 +30,16 @@ class ReleaseAlert:
         """Note a refusal; `reason` names the cause and the remedy."""
         if robot in self._refused or len(self._refused) < MOST_NAMED:
             self._refused[robot] = (reason, now + CLEAR_S)
+
+    def check_members(self, ledger: Ledger, me: RobotId, incarnation: int, now: float) -> None:
+        """Name outdated members once a leader has recorded this start without refusing them.
+
+        That leader has an older release. Until then, the ledger may be from before an upgrade.
+        """
+        own = ledger.roster.get(me)
+        if own is not None and own.incarnation == incarnation:
+            for robot in outdated_members(ledger):
+                self.refused(robot, shortfall(ledger.enabled, ledger.features.get(robot, 0)), now)
 
     def tick(self, now: float) -> None:
         """Raise, change or clear the alert."""

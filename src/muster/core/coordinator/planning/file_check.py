@@ -28,7 +28,6 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.sites import is_behind
 from muster.core.coordinator.planning.unknown import UnknownWork, missing_capability
 from muster.core.ledger.commands import DescribeRobot
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.shortlist import front_of
 from muster.core.ledger.safe_rules import FILE_ENTRIES
@@ -60,11 +59,8 @@ def file_digests(config: CoordinatorConfig) -> dict[str, int]:
 def with_site(
     described: DescribeRobot, config: CoordinatorConfig, ledger: Ledger
 ) -> DescribeRobot:
-    """Add the digests of the robot's own world file, while the team works with such files.
-
-    A robot of release 0.3, which lacks `KEPT_WAITS`, would report them as differences.
-    """
-    if ledger.duty.sites is not None or not ledger.all_have(Feature.KEPT_WAITS):
+    """Add the digests of the robot's own world file, while the team works with such files."""
+    if ledger.duty.sites is not None:
         return described
     entries = {f'{OF_SITE}{name!r}': digest for name, digest in config.site_digests.items()}
     return msgspec.structs.replace(described, files=described.files | entries)

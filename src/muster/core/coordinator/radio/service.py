@@ -30,7 +30,6 @@ from muster.core.floor.controller import TrafficController
 from muster.core.floor.coverage import marked_area_of
 from muster.core.floor.messages import FloorGrant, FloorReport
 from muster.core.ledger.commands import SetRadio
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task_index import LOADED
 from muster.core.loads import IN_HANDS
@@ -94,7 +93,7 @@ class RadioService:
     ) -> None:
         """Propose the changes that follow from the round."""
         duty, reports = top.ledger.duty, self._reports
-        if top.is_under_way(PROPOSAL) or not top.ledger.all_have(Feature.RADIO):
+        if top.is_under_way(PROPOSAL):
             return
         walkers = controller.walkers.values()
         heard = [x for x in walkers if x.name in reports and now.work - x.heard_at < LAPSE_S]
@@ -117,7 +116,7 @@ class RadioService:
         ending, hold = self.records.ending.get(robot), ledger.floor.get(robot)
         if ending is not None and ending.life == grant.life:
             grant = replace(grant, ends_crossing=ending.since)
-        if hold is not None and hold.retreat_m and ledger.all_have(Feature.RADIO):
+        if hold is not None and hold.retreat_m:
             grant = replace(grant, may_retreat=True, is_new_leader=is_new)
         return grant
 

@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.meeting_spots import spot_beside
 from muster.core.coordinator.requests.job_checks import MOST_LABELS
-from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.parts import MOST_REACH_M, SKILLS, STOPS, Options, options_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.patches import NO_FIELDS, differences
@@ -32,13 +31,11 @@ def is_order(spec: TaskSpec, config: CoordinatorConfig) -> bool:
     return spec.kind == HAND_OVER and HAND_OVER not in config.skills
 
 
-def order_flaws(order: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> Iterator[str]:
+def order_flaws(order: TaskSpec, config: CoordinatorConfig) -> Iterator[str]:
     """Why an order cannot become three missions. Only the first reason is reliable."""
     vehicles = [name for name, one in config.vehicles.items() if one.is_commanded]
     if not vehicles:
         yield f'kind: {HAND_OVER} needs a vehicle that the team commands; add one to the team file'
-    if not ledger.all_have(Feature.VEHICLES):
-        yield f'kind: {HAND_OVER} needs every robot to run a release that knows it; upgrade them'
     for kind in SKILLS:
         if kind not in config.skills:
             yield f'kind: {HAND_OVER} needs the skill {kind!r}; add it to the team file'

@@ -154,7 +154,7 @@ def _objections(
     if not is_order(spec, config):
         yield from _objections_to_work(spec, config, ledger, robots_at, now)
         return
-    yield from order_flaws(spec, config, ledger)
+    yield from order_flaws(spec, config)
     yield from objections_to_places(spec, config, robots_at)
     yield from meeting_flaws(spec, config, ledger)
     for part in parts_of(spec):

@@ -25,10 +25,6 @@ MOST_STEPS = 200
 MOST_LABELS = 16
 LABEL_NAME_LENGTH, LABEL_VALUE_LENGTH = 64, 256
 SHORTEST_INTERVAL_S, LONGEST_INTERVAL_S = 1.0, 1e9
-NOT_UPGRADED = (
-    'missions, schedules, labels, named robots and interruptions need every robot of the team to '
-    'have run a release that knows them: upgrade or start the others, or have them leave'
-)
 
 
 def step_lists(spec: TaskSpec) -> dict[str, tuple[Step, ...]]:

@@ -22,10 +22,9 @@ from itertools import islice
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.wire import RequestForwarded
 from muster.core.coordinator.requests.intake import flaw_in_form
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.operations.table import operation_of
-from muster.core.types import Patch, Request, RequestId, RobotId
+from muster.core.types import Request, RequestId, RobotId
 
 CAPACITY = 2048
 FIRST_FORWARD_S = 0.3
@@ -63,8 +62,7 @@ class Mailroom:
         operation = operation_of(request)
         if is_known or not operation.is_forwarded or flaw_in_form(request):
             return
-        feature = Feature.PATCHES if isinstance(request, Patch) else operation.feature_for(request)
-        if feature and not ledger.all_have(feature):
+        if not ledger.all_have(operation.feature_for(request)):
             return  # a leader of an earlier release would misread it; the operator repeats it
         while len(self._letters) >= CAPACITY:
             del self._letters[next(iter(self._letters))]

@@ -24,12 +24,10 @@ from muster.core.coordinator.requests.amendment import (
     stale_reason,
 )
 from muster.core.coordinator.requests.intake import flaw_in_form
-from muster.core.coordinator.requests.job_checks import NOT_UPGRADED
 from muster.core.coordinator.requests.site_change import NAMING_PLACES, review, with_present_names
 from muster.core.cron_forms import plain_cron
 from muster.core.ledger import commands
 from muster.core.ledger.commands import (
-    AmendTask,
     Command,
     RefuseRequest,
     SetTime,
@@ -38,9 +36,7 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.features import Feature, names
 from muster.core.ledger.receipts import file_digest, refusal_of_reuse, work_digest
-from muster.core.missions import has_load_rules
 from muster.core.operations.table import operation_of
-from muster.core.stations import visits_of
 from muster.core.types import (
     Amend,
     ApplySite,
@@ -71,31 +67,7 @@ NOT_ALL_UPGRADED = (
     'this needs every robot of the team to have run a release with the feature "{}": upgrade or '
     'start the others, or have them leave; `muster estop`, `pause` and `resume` work meanwhile'
 )
-NO_ROLLOUTS = (
-    'roll-outs need every robot of the team to have run a release that knows them: upgrade or '
-    'start the others, or have them leave'
-)
-NO_FLOOR = (
-    'the team records no floor until every robot has run a release with traffic control: upgrade '
-    'or start the others, or have them leave'
-)
-NO_TIME_STEPS = (
-    'team time cannot be set until every robot has run release 0.3 or later: upgrade or start the '
-    'others, or have them leave'
-)
-NO_CONTROLS = (
-    'this needs every robot of the team to have run release 0.3 or later: upgrade or start the '
-    'others, or have them leave; `muster estop`, `pause` and `resume` work meanwhile'
-)
-NO_LEARNING = 'the team does not learn: a robot has `learning: false`, or an older release'
-_LACKING: dict[int, str] = {
-    Feature.MISSIONS: NOT_UPGRADED,
-    Feature.ROLLOUTS: NO_ROLLOUTS,
-    Feature.FLOOR: NO_FLOOR,
-    Feature.TIME_STEPS: NO_TIME_STEPS,
-    Feature.CONTROLS: NO_CONTROLS,
-    Feature.LEARNING: NO_LEARNING,
-}
+NO_LEARNING = 'the team does not learn: a robot has `learning: false`'
 STREAM_REQUESTS, STREAM_S = 4, 0.012
 """While so many requests come within so long [s], each waits that long for others. Entries that
 travel together share their envelopes, answers and disk syncs, and compress well."""
@@ -196,7 +168,7 @@ class Reception:
         is_under_way = self._replica.is_under_way(REQUEST_KEY + request_id)
         if not is_under_way and self._recall(request_id) is None:
             detail = (
-                'a member was last heard with release 0.2 or older, so all robots stand still '
+                'a member has a release that cannot read this stop, so all robots stand still '
                 'instead; `muster resume` ends that'
             )
             self._outbox.report('team_held_instead', severity=Severity.WARNING, detail=detail)
@@ -220,9 +192,7 @@ class Reception:
             and isinstance(request, (*NAMING_PLACES, types.ReportStation))
         ):
             return False
-        return ledger.all_have(Feature.JOBS) and bool(
-            self._site[0].stations.keys() - ledger.stations
-        )
+        return bool(self._site[0].stations.keys() - ledger.stations)
 
     def _consider_site(
         self, request: ApplySite, config: CoordinatorConfig, library: SiteLibrary, now: Instant
@@ -254,10 +224,6 @@ class Reception:
         if reason:
             work = _work_of(request, now)
             command = RefuseRequest(request.request_id, reason, now.node, work, code)
-        elif not self._replica.ledger.all_have(Feature.PATCHES):
-            command = _command_for(self._without_patches(request), now)
-            if isinstance(request, Patch) and isinstance(command, AmendTask):
-                command = replace(command, work=_work_of(request, now))
         else:
             command = _command_for(request, now)
         if isinstance(command, SetTime):
@@ -272,8 +238,8 @@ class Reception:
         self._replica.propose(key, command, patience_s=STREAM_S if is_stream else 0.0)
 
     def _recall(self, request_id: RequestId) -> tuple[Response, int] | None:
-        """The answer to a request and its digest. Servers of release 0.2.0 put one slash before
-        every key, and a request may be repeated at a server of another release."""
+        """The answer to a request and its digest. Ids that release 0.2.0 has stored have only
+        one slash before their key."""
         ids = [request_id]
         if request_id.count('/') > 1:
             parts = request_id.replace('//', '/', 1).split('/')
@@ -282,7 +248,7 @@ class Reception:
         return next(filter(None, map(self._replica.ledger.recall_request, ids)), None)
 
     def _without_patches(self, request: Request) -> Request:
-        """A request as a team without `Feature.PATCHES` records it."""
+        """A request as a team without `Feature.PATCHES` has stored it."""
         match request:
             case Submit():
                 return replace(request, times='')
@@ -345,15 +311,11 @@ class Reception:
     def _lacks_feature(self, request: Request) -> str:
         """Why some robots would misread a request; empty if none would."""
         feature = operation_of(request).feature_for(request)
-        spec = getattr(getattr(request, 'schedule', request), 'spec', None)
-        stations = self._site[0].stations if self._site else {}
-        if spec is not None and stations and any(visits_of(spec, stations)):
-            feature = Feature.JOBS
-        if spec is not None and has_load_rules(spec):
-            feature = Feature.LOAD_TABLE
         if not feature or self._replica.ledger.all_have(feature):
             return ''
-        return _LACKING.get(feature) or NOT_ALL_UPGRADED.format(names(feature))
+        return (
+            NO_LEARNING if feature == Feature.LEARNING else NOT_ALL_UPGRADED.format(names(feature))
+        )
 
     def _refuse_unrecorded(self, request_id: RequestId, reason: str, code: str) -> None:
         """Any leader would refuse this for its form or its id, so the ledger need not know."""

@@ -17,7 +17,6 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.geometry import segments, to_segment
 from muster.core.floor.messages import Hold
 from muster.core.ledger.commands import NoteCargo, ReviewStations
-from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
 from muster.core.ledger.jobs.exclusion import OCCUPIED
 from muster.core.ledger.jobs.reports import has_expired, is_command_overdue
@@ -78,7 +77,7 @@ def station_statuses(ledger: Ledger) -> tuple[StationStatus, ...]:
 
 def due_review(config: CoordinatorConfig, ledger: Ledger, at: float) -> ReviewStations | None:
     """Return what the leader is to propose about stations at a team time."""
-    if not (config.stations or ledger.stations) or not ledger.all_have(Feature.JOBS):
+    if not (config.stations or ledger.stations):
         return None
     if (configs := ledger.wanted_stations(config.stations)) != ledger.station_configs():
         return ReviewStations(at, configs)

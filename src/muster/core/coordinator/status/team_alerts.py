@@ -21,7 +21,6 @@ from muster.core.alerts import OF_THE_LEADER, OpenAlert, Subject, renewed
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.replica import Replica
 from muster.core.ledger.commands import SetAlerts
-from muster.core.ledger.features import Feature
 from muster.core.types import Instant, RobotId
 
 SETTLES_S = 15.0
@@ -50,12 +49,6 @@ class TeamAlerts:
         """What a robot has found as a leader says nothing about a later term."""
         self._found.clear()
 
-    def shown(self, top: Replica) -> tuple[OpenAlert, ...]:
-        """For clients. While a member cannot read `SetAlerts`, they last for one term only."""
-        if top.ledger.all_have(Feature.ALERTS):
-            return top.ledger.alerts
-        return tuple(self._open.values()) if top.raft.term == self._term else ()
-
     def tick(self, top: Replica, now: Instant) -> bool:
         """Propose what has changed, at a team time; returns whether anything has."""
         recorded = {one.id: one for one in top.ledger.alerts}
@@ -74,7 +67,7 @@ class TeamAlerts:
             self._inherited.remove(key)
             if new is not None and new.cause.remedies == old.cause.remedies:
                 self._open[key] = replace(new, at=old.at)  # It may word the same cause otherwise.
-        if self._open == recorded or not top.ledger.all_have(Feature.ALERTS):
+        if self._open == recorded:
             return False
         changed = tuple(one for key, one in self._open.items() if one != recorded.get(key))
         ended = tuple(key for key in recorded if key not in self._open)

@@ -61,7 +61,6 @@ COPIES = {
             grant.blockers, at, is_from_above=True, crowding=grant.crowding
         ),
         subject=lambda blockers: '',
-        feature=Feature.BLOCKERS,
     ),
     'duty': Copy(
         report_field='duty',
@@ -80,7 +79,6 @@ COPIES = {
         content=attrgetter('rollouts'),
         command=lambda grant, at: commands.FollowRollouts(grant.rollouts, at),
         subject=_NUMBER,
-        feature=Feature.ROLLOUTS,
     ),
     'learning': Copy(
         report_field='learned',

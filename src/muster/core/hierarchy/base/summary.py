@@ -51,7 +51,6 @@ def merge(parts: Sequence[Summary]) -> Summary:
         quantities=dict(sorted(quantities.items())),
         speed_factor=min((part.speed_factor for part in parts), default=0.0),
         pace=pace,
-        can_dismiss=bool(parts) and all(part.can_dismiss for part in parts),
     )
 
 

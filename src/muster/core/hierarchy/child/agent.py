@@ -156,9 +156,7 @@ class Agent:
         if grant.lease_s and not self._lacks_stop(grant):
             self._grants.append((grant.orders_total, grant.heard_at + grant.lease_s))
         ledger = self.unit.replica.ledger
-        # `Directorate.requested` may enable this feature without a lost member.
-        offered = self.unit.common_features(now) | int(Feature.SQUADS)
-        if added := grant.features & offered & ~ledger.enabled:
+        if added := grant.features & self.unit.common_features(now) & ~ledger.enabled:
             self.unit.replica.propose('features', EnableFeatures(added, now.node))
         for task_id, order in grant.asked_back:
             self._trade_away(task_id, order, now)
@@ -373,15 +371,14 @@ class Agent:
         replica, spec = self.unit.replica, order.spec
         if spec is None or spec.priority == (task.amended or task.spec).priority:
             return
-        if replica.ledger.all_have(Feature.PATCHES):
-            request_id = f'{self.unit.name}:priority:{task.id}:{replica.applied_index}'
-            amend = AmendTask(request_id, task.id, spec, now.node, ('priority',))
-            replica.propose(f'priority {task.id}', amend)
+        request_id = f'{self.unit.name}:priority:{task.id}:{replica.applied_index}'
+        amend = AmendTask(request_id, task.id, spec, now.node, ('priority',))
+        replica.propose(f'priority {task.id}', amend)
 
     def _follow_steps(self, task: Task) -> None:
         """Pass on steps that were amended or marked while the mission was running."""
         replica, order = self.unit.replica, self._orders.get(task.id)
-        if order is None or order.spec is None or not replica.ledger.all_have(Feature.JOBS):
+        if order is None or order.spec is None:
             return
         if order.attempt == task.order and order.spec.steps != task.spec.steps:
             replica.propose(

@@ -25,7 +25,6 @@ from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.hierarchy.base.summary import merge
 from muster.core.ledger.commands import NoteHelp
 from muster.core.ledger.controls import Restarts, count_restarts
-from muster.core.ledger.features import Feature, common
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
 from muster.core.membership.clocks import Reading
@@ -96,14 +95,7 @@ class Squad:
         whole = merge([*map(self._summary_of, able, to_come), *unfit])
         listed = zip(able[:MOST_LISTED], to_come, strict=False)
         schedules = tuple(self._schedule_of(model, tasks, now) for model, tasks in listed)
-        ledger = self.replica.ledger
-        shared = common(ledger.features.get(x, 0) for x in self._roster if ledger.is_present(x))
-        return msgspec.structs.replace(
-            whole,
-            schedules=schedules,
-            released=self._released(),
-            can_dismiss=bool(shared & int(Feature.SQUADS)),
-        )
+        return msgspec.structs.replace(whole, schedules=schedules, released=self._released())
 
     def _released(self) -> dict[RobotId, int]:
         """The squad's last robot keeps its vote."""

@@ -48,14 +48,12 @@ from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import (
     MAX_DETAIL_LENGTH,
     BeginTask,
-    EnableFeatures,
     EndTask,
     NoteCargo,
     NoteHelp,
     NoteStep,
 )
 from muster.core.ledger.controls import Restarts
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import (
@@ -73,7 +71,6 @@ from muster.core.types import (
     Blocker,
     GroupId,
     Instant,
-    Leave,
     Outcome,
     Pose2D,
     Progress,
@@ -285,7 +282,7 @@ class Directorate(LeaderTerm):
         if not self._is_ready():
             return
         now = self._time.now
-        for task_id, cargo in report.cargo if self._ledger.all_have(Feature.CARGO) else ():
+        for task_id, cargo in report.cargo:
             if is_news(self._ledger.tasks.get(task_id), cargo):
                 subject = f'cargo {task_id} {cargo.number} {cargo.event}'
                 self._replica.propose(subject, NoteCargo(task_id, cargo.robot, cargo))
@@ -310,18 +307,6 @@ class Directorate(LeaderTerm):
         if report.orders_term == self._replica.raft.term:
             book.acknowledge(report.orders_seen)
         self._send(unit, now, self._lease_for(unit, now))
-
-    def requested(self, request: Request, now: Instant) -> None:
-        """A robot that was lost with an older release must not prevent its own dismissal. The
-        feature is then enabled without it, and the request is answered when it is repeated."""
-        if isinstance(request, Leave) and not self._ledger.all_have(Feature.SQUADS):
-            lost = {*self._group.robots, *self.silent(now)} - self._heard_robots(now)
-            awaited = set(filter(self._ledger.is_present, self.attendance.units))
-            is_known = awaited and awaited <= self._crews.keys() & self._heard(now)
-            if is_known and request.robot in lost and self.summary(now).can_dismiss:
-                self._replica.propose('features', EnableFeatures(int(Feature.SQUADS), now.node))
-                return
-        super().requested(request, now)
 
     def heard_help(self, notes: Sequence[NoteHelp]) -> None:
         """A unit has passed on requests for help."""

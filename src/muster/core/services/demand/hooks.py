@@ -21,7 +21,6 @@ from muster.core.coordinator.base.views import Controls
 from muster.core.coordinator.planning.workers import Worker
 from muster.core.coordinator.status.occurrences import next_occurrence
 from muster.core.ledger.commands import SetIdleOrders
-from muster.core.ledger.features import Feature
 from muster.core.missions import CHARGE
 from muster.core.services.demand.arrivals import Arrivals
 from muster.core.services.demand.ensemble import AHEAD, Floats
@@ -70,8 +69,6 @@ class Readiness(Service):
         return msgspec.structs.replace(controls, demand=view_of(self._ledger.demand))
 
     def lead(self, now: Instant) -> None:
-        if not self._ledger.all_have(Feature.DISPATCH):
-            return
         if now.steady < self._looks_at or self._replica.is_under_way(_KEY):
             return
         self._looks_at, workers = now.steady + LOOK_S, list(self._workers(now))

@@ -15,7 +15,6 @@ from msgspec.structs import replace
 from muster.core.coordinator.base.effects import TellVehicle
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.ledger.features import Feature
 from muster.core.services.vehicles import orders
 from muster.core.services.vehicles.types.config import VehicleConfig
 from muster.core.services.vehicles.types.messages import (
@@ -221,7 +220,7 @@ class Link:
         for name in list(self._own_stops):
             self._follow_stop(name, top, now)
         stops = {name: wish for name, (wish, _) in self._own_stops.items()}
-        if self.held and top is not None and top.ledger.all_have(Feature.STOPS):
+        if self.held and top is not None:
             # The table carries these, and can tell a late stop from a new one.
             stops = {name: wish for name, wish in stops.items() if name not in self.held}
         if leader == self._me:

@@ -18,7 +18,6 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import vehicle_profiles
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.requests.company import count_missing
-from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.turns import loaded_with
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
@@ -54,7 +53,7 @@ class VehicleOffers(Service):
         """What each vehicle bids for the first of these tasks that it can take now."""
         costs: dict[TaskId, dict[RobotId, float]] = {}
         self._refusals = {}
-        for name in self._config.vehicles if self._ledger.all_have(Feature.SQUADS) else ():
+        for name in self._config.vehicles:
             for task, cost in islice(self._priced(name, tasks, now), LOTS):
                 if task.group and self._held(name, now):
                     break  # its partners would not wait, so it first ends what it has

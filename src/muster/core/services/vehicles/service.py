@@ -26,7 +26,6 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.floor.controller import TrafficController
-from muster.core.ledger.features import Feature
 from muster.core.membership.messages import Heartbeat
 from muster.core.membership.watch import Watch
 from muster.core.services.vehicles import orders
@@ -89,7 +88,7 @@ class VehicleService:
         controller, watch : those of this member, if it leads the team.
         """
         due = self.link.tick(top, now.steady)
-        if top is None or controller is None or not top.ledger.all_have(Feature.VEHICLES):
+        if top is None or controller is None:
             self._controller, self._guests = None, {}
             return due
         if controller is not self._controller:

@@ -21,7 +21,6 @@ from muster.core.ledger.commands import (
     NoteStep,
     ReadyForTask,
 )
-from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.turns import loaded_with
 from muster.core.ledger.missions import may_leave_meeting
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task
@@ -77,7 +76,7 @@ class VehicleTasks:
         legs = (task and self.legs(task)) or ()
         done, left = legs[: work.leg + 1], legs[work.leg + 1 :]
         kind = legs[work.leg].kind if work.leg < len(legs) else ''
-        if kind == PICK and self._ledger.all_have(Feature.LOADS):
+        if kind == PICK:
             is_carried = any(one.kind == DROP for one in left) or not is_sure
             return Load(work.task_id, names_of(done) if is_sure else ()) if is_carried else load
         if kind == DROP and load is not None:

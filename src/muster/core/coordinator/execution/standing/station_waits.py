@@ -15,7 +15,6 @@ import math
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import BodySensed, SkillEnded
 from muster.core.coordinator.base.running import Running
-from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.ledger import Ledger
 from muster.core.loads import CARRY, LIES_AT_M, PICK, TRANSFERS, named_load
@@ -76,7 +75,7 @@ class StationWaits:
     def found_empty(self, running: Running, end: SkillEnded, step: int) -> str:
         """Return the station at which a pick of any load has found none, if that is this end."""
         task, index = self._ledger.tasks.get(running.task_id), max(step - 1, 0)
-        if not (end.found_nothing and task and self._ledger.all_have(Feature.JOBS)):
+        if not (end.found_nothing and task):
             return ''
         current = (task.progress and task.progress.action) or steps_of(running.spec)[index]
         has_lifted = any(one and one.step == index for one in (task.cargo, *(task.loads or ())))
