@@ -61,3 +61,11 @@ def test_it_works_and_a_stop_does_not_wait_in_vain(robots: RobotProcesses, wire:
         assert not troubles(client.release_estop)
         wanted = {('robot_stopped', 'cart'), ('robot_released', 'cart')}
         wire.until(lambda: wanted <= {(x.kind, x.subject) for x in wire.events}, 'the events')
+
+        troubles(client.estop, 'cart', 'r1')
+        troubles(client.estop)
+        report = call(client.release_estop)
+        assert (report.done, report.still_stopped) == ((), ('cart', 'r1'))
+        assert (robots.data / 'r1' / 'stopped').exists()
+        assert not troubles(client.release_estop, 'cart', 'r1')
+        assert not (robots.data / 'r1' / 'stopped').exists()

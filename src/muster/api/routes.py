@@ -370,7 +370,7 @@ async def stop_robots(call: Call) -> StopReport:
 
 @_route('POST', '/estop/release', StopReport, body=inputs.EstopModel, right=Right.OPERATOR)
 async def release_robots(call: Call) -> StopReport:
-    """Let stopped robots go on."""
+    """Release the named robots. Without names, end the stop of all, and list `still_stopped`."""
     return await call.team.estop(call.body.robots, False, call.operator)
 
 

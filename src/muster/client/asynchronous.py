@@ -53,6 +53,7 @@ from muster.client.transport import (
     read_alerts,
     whom_to_switch_on,
 )
+from muster.client.unconfirmed import still_stopped_advice
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.loads import LoadRecord
@@ -567,7 +568,9 @@ class AsyncClient:
         return _checked(await self._transport.estop(robots, True, account()))
 
     async def release_estop(self, *robots: RobotId) -> StopReport:
-        """Release stopped robots, or all if none is named."""
+        """Release robots from every stop. If none is named, end only the stop of all: the report's
+        `still_stopped` has the robots that were stopped by name.
+        """
         return _checked(await self._transport.estop(robots, False, account()))
 
     async def locate(self, robot: RobotId, where: StopLike, yaw: float | None = None) -> str:
@@ -837,5 +840,7 @@ def _as_json(value: Any) -> Any:
 
 def _checked(report: StopReport) -> StopReport:
     if report.silent or report.refused:
-        raise (OutcomeUnknownError if report.silent else RefusedError)('; '.join(report.troubles))
+        held = [still_stopped_advice(report.still_stopped)] if report.still_stopped else []
+        text = '; '.join((*report.troubles, *held))
+        raise (OutcomeUnknownError if report.silent else RefusedError)(text)
     return report

@@ -161,6 +161,8 @@ class StopReport(msgspec.Struct, frozen=True, kw_only=True):
     is_committed: bool | None = None
     """The team's ledger has the stop, so an absent robot learns of it before it may work again.
     None for a release, and from a server of release 0.5 or older."""
+    still_stopped: tuple[RobotId, ...] = ()
+    """After a release of all: the robots that are stopped by name, and need their own release."""
 
 
 class EventPage(msgspec.Struct, frozen=True):

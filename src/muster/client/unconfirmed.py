@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 
 from muster.core.radio import MotionBound
 from muster.core.types import RobotId
@@ -21,6 +22,14 @@ def commit_text(is_committed: bool) -> str:
     return (
         'The stop is not committed yet, which takes a leader: an '
         'absent robot may work until a teammate tells it'
+    )
+
+
+def still_stopped_advice(robots: Sequence[RobotId]) -> str:
+    """Say whom a release of all has left stopped, and what frees them."""
+    return (
+        f'{", ".join(robots)}: still stopped by name. Ask whoever gave that stop, then run '
+        f'`muster estop {" ".join(robots)} --release`'
     )
 
 

@@ -265,7 +265,7 @@ class Robot:
         if of_strays:
             warn(Warn('stray_data', True, of_strays))
         if self._stop_cause:
-            remedy = 'If all is safe, run `muster estop --all --release`'
+            remedy = 'If all is safe, release each with `muster estop ROBOT --release`'
             warn(Warn('stop_restored', True, f'{self._stop_cause}. {remedy}'))
 
     def _simulated_now(self) -> float | None:

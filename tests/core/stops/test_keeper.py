@@ -14,7 +14,7 @@ from muster.core.ledger.commands import SetStops
 from muster.core.ledger.ledger import Ledger
 from muster.core.stops import table
 from muster.core.stops.keeper import SPARE_STOPS, Note, StopKeeper
-from muster.core.stops.requests import FOR_ALL, ReleaseAge, age_in, age_text
+from muster.core.stops.requests import FOR_ALL, ReleaseAge, age_in, age_text, still_stopped_in
 from muster.core.stops.table import NO_STOPS
 
 
@@ -54,6 +54,50 @@ def test_a_stop_of_all_holds_newcomers_until_every_robot_is_released():
     assert exchange([a, b, c, d], 4) == 'd'
     d.release('4', ['d'], 5)
     assert not exchange([a, b, c, d, StopKeeper('e', 'abcde', 'e')], 6)
+
+
+@pytest.mark.parametrize('is_named_first', [False, True])
+@pytest.mark.parametrize(('release_id', 'robots'), [('3', []), (f'3{FOR_ALL}', ['a'])])
+def test_a_release_of_all_leaves_a_stop_by_name(is_named_first, release_id, robots):
+    a, b, c = team()
+    for request in [('1', ['a']), ('2', [])][:: 1 if is_named_first else -1]:
+        a.stop(*request, 0)
+    a = restarted(a)
+    assert not a.release(release_id, robots, 1)
+    assert exchange([a, b, c], 2) == 'a'
+    assert still_stopped_in(b.remark(release_id, robots)) == ['a']
+    assert not any(note.is_release for note in a.take_notes())
+    b.release('4', ['a'], 3)
+    assert not exchange([a, b, c], 4) and not b.remark('5', [])
+
+
+def test_a_signed_release_of_all_leaves_a_stop_by_name():
+    a, b, c = team()
+    a.stop('1', ['a', 'b'], 0)
+    a.stop('2', [], 0)
+    assert not a.release_signed(f'bob/3{FOR_ALL}', a.challenge(1, 0), str, 2)
+    assert exchange([a, b, c], 3) == 'ab'
+
+
+@pytest.mark.parametrize('first', [[], ['a']])
+def test_a_reused_id_stops_by_name_during_a_stop_of_all(first):
+    a, b, c = team()
+    a.stop('button', first, 0)
+    a.release('1', list('abc'), 1)
+    a.stop('2', [], 2)
+    a.stop('button', ['a'], 3)
+    a.release('3', [], 4)
+    assert exchange([a, b, c], 5) == 'a'
+
+
+def test_a_late_copy_of_a_stop_of_all_ends_with_the_next_release_of_all():
+    a, b, c = team()
+    a.stop(f'1{FOR_ALL}', [], 0)
+    a.release('2', [], 1)
+    a.stop(f'1{FOR_ALL}', ['a'], 2)
+    assert exchange([a, b, c], 3) == 'a'
+    b.release('3', [], 4)
+    assert not exchange([a, b, c], 5)
 
 
 def test_a_late_relayed_stop_does_not_undo_its_release():
@@ -152,7 +196,9 @@ def test_endless_stops_take_bounded_room_and_all_hold(monkeypatch):
         a.stop(str(number), ['a'], number)
         assert len(a.known.open) <= SPARE_STOPS + 4 and len(a.known.ended) <= 64
     assert exchange([a, b, c], 300) == 'ab'
-    b.release('end', [], 301)
+    b.release('of all', [], 301)
+    assert exchange([a, b, c], 301) == 'a'
+    b.release('end', ['a'], 301)
     assert not exchange([a, b, c], 302)
     assert len(msgspec.msgpack.encode(a.known.summary())) < 400
 
@@ -160,13 +206,15 @@ def test_endless_stops_take_bounded_room_and_all_hold(monkeypatch):
 def test_any_order_of_messages_stops_exactly_the_robots_with_an_unreleased_stop():
     for seed in range(100):
         rng, keepers, sent, owed = random.Random(seed), team(), [NO_STOPS], set()
+        of_all = set()
         for now in range(30):
             one, robots, draw = rng.choice(keepers), rng.sample('abc', now % 3), rng.random()
             if draw < 0.15:
                 one.stop(str(now), robots, now)
+                of_all.update(() if robots else [str(now)])
                 owed |= {(str(now), name) for name in robots or 'abc'}
             elif draw < 0.5:
-                seen = one.known.open.values()
+                seen = [x for x in one.known.open.values() if robots or x.request_id in of_all]
                 owed -= {(x.request_id, k) for x in seen for k in robots or 'abc' if x.holds(k)}
                 one.release(str(now), robots, now)
             else:

@@ -18,7 +18,7 @@ from muster.cli.arguments.options import account, timeout_option
 from muster.cli.client.connection import given_transport, url_option, uses_ros
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.client.exits import NoTeamError, OutcomeUnknownError, RefusedError
-from muster.client.unconfirmed import commit_text
+from muster.client.unconfirmed import commit_text, still_stopped_advice
 
 if TYPE_CHECKING:
     from muster.client.ros.brakes import Brakes, Pull
@@ -57,6 +57,9 @@ def estop(
     you release it with --release. A restart does not release it. The command needs no leader.
     Stopping never needs a key, but releasing does in a team with `operators`. This is a network
     message, and does not replace the robot's wired emergency stop.
+
+    --all --release ends only a stop of all, and lists the robots that are still stopped by name.
+    A release by name frees a robot from both.
 
     The exit status is 4 if a robot did not answer. That robot may still be moving. Its teammates
     pass the stop on to it. If the command says that the stop is committed, the robot learns of it
@@ -161,18 +164,22 @@ def _tell_delay(pull: Pull, left_s: float) -> None:
 
 
 def _tell_outcome(pull: Pull | StopReport, release: bool, as_json: bool) -> None:
+    done = sorted({*pull.done} - {*pull.still_stopped})
     if as_json:
         print_json(
             {
                 'is_released': release,
-                'done': sorted(pull.done),
+                'done': done,
                 'refused': pull.refused,
                 'silent': sorted(pull.silent),
                 **({'is_committed': pull.is_committed} if pull.silent and not release else {}),
+                **({'still_stopped': pull.still_stopped} if pull.still_stopped else {}),
                 **({'without_radio': pull.without_radio} if pull.without_radio else {}),
             }
         )
-    elif pull.done:
-        echo(f'{", ".join(sorted(pull.done))}: {"released" if release else "stopped"}')
+    elif done:
+        echo(f'{", ".join(done)}: {"released" if release else "stopped"}')
+    if pull.still_stopped and not as_json:
+        echo(still_stopped_advice(pull.still_stopped))
     if pull.is_committed is not None and not pull.silent:
         echo(commit_text(pull.is_committed), err=True)

@@ -33,5 +33,5 @@ def _still_stopped(team: Client, _: str) -> str:
     except MusterError:
         return ''  # The team has resumed all the same.
     stopped = sorted(name for name, one in robots.items() if STOPPED in one.unfit_reason)
-    remedy = '`muster estop --all --release` releases them'
+    remedy = f'`muster estop {" ".join(stopped)} --release` releases them'
     return f', but these robots are still stopped: {", ".join(stopped)}; {remedy}' * bool(stopped)

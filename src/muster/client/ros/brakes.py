@@ -29,7 +29,15 @@ from std_srvs.srv import SetBool
 from muster.client.identity import account
 from muster.client.unconfirmed import unconfirmed_text
 from muster.core.radio import MotionBound
-from muster.core.stops.requests import CLOCK, COMMIT_S, COMMITTED, FOR_ALL, QUERY, ReleaseAge
+from muster.core.stops.requests import (
+    CLOCK,
+    COMMIT_S,
+    COMMITTED,
+    FOR_ALL,
+    QUERY,
+    ReleaseAge,
+    still_stopped_in,
+)
 from muster.core.types import ConfigurationError, RequestId, RobotId, Severity
 from muster.ros.base import qos
 from muster.ros.base.names import (
@@ -164,6 +172,8 @@ class Pull:
         """Those that have done it, and what else there is to say."""
         self.refused: dict[RobotId, str] = {}
         """Those that have not, and why."""
+        self._still_stopped: dict[RobotId, list[RobotId]] = {}
+        """Whom each robot knows to be stopped by name, after a release of all."""
         self.unrecorded: set[RobotId] = set()
         """Those that have done it through their service, which does not tell them who asked."""
         self.is_committed: bool | None = False if is_pulled else None
@@ -260,6 +270,8 @@ class Pull:
         )
 
     def _call(self, robot: RobotId, now: float) -> None:
+        if self._is_for_all and not self._is_pulled:
+            return  # The service would release the robot by name.
         client = self._brakes.client_of(robot)
         if client is None or now < self._call_at.setdefault(robot, now + SERVICE_AFTER_S):
             return
@@ -278,7 +290,16 @@ class Pull:
     def _settle(self, robot: RobotId, is_done: bool, message: str) -> None:
         self.silent.discard(robot)
         self._answered_at = time.monotonic()
+        if is_done and (named := still_stopped_in(message)):
+            self._still_stopped[robot], message = named, ''
         (self.done if is_done else self.refused)[robot] = message
+
+    @property
+    def still_stopped(self) -> tuple[RobotId, ...]:
+        """Those that a release of all leaves stopped. A robot's own answer outweighs others."""
+        lists = self._still_stopped
+        named = {robot for some in lists.values() for robot in some}
+        return tuple(x for x in sorted(named) if x not in self.done or x in lists.get(x, ()))
 
     def tell(self, now: float | None) -> None:
         """Have the team's events say who did this to the `unrecorded` robots.

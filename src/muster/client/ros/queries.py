@@ -108,10 +108,11 @@ def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) 
     if pull.unrecorded:
         pull.tell(link.now if link.observer.team else None)
     return StopReport(
-        done=tuple(sorted(pull.done)),
+        done=tuple(sorted(pull.done.keys() - pull.still_stopped)),
         refused=dict(pull.refused),
         silent=tuple(sorted(pull.silent)),
         troubles=pull.troubles,
         without_radio=pull.without_radio,
         is_committed=pull.is_committed,
+        still_stopped=pull.still_stopped,
     )

@@ -332,7 +332,7 @@ MEMBER_ALERTS = {
     'stop_restored': AlertKind(
         'A member has started with a stored [stop](docs/design/stops.md) that you may believe to '
         'have ended, such as one from before a rollback',
-        'If all is safe, run `muster estop --all --release`',
+        'If all is safe, release the robots that it names with `muster estop ROBOT --release`',
     ),
     'storage_failed': AlertKind(
         'A write failed; the robot takes no part',

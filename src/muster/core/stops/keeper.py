@@ -10,6 +10,9 @@ each step of the `Host`, a driver must
 2. store `known` if it is another object than before, and start the next process with it;
 3. record what `take_notes` returns.
 
+A stop by name and a stop of all are two facts. A release of all ends only the second, and a
+release by name frees its robots from both.
+
 Where the order of a stop and a release is in doubt, the stop wins, and you release once more:
 
 - A release ends no stop that none of its hearers knew, such as one from the other side of a
@@ -18,12 +21,12 @@ Where the order of a stop and a release is in doubt, the stop wins, and you rele
   estop` before you release.
 - A member remembers 2,048 ended stops and releases. A robot that was switched off while stopped,
   and has missed more than that, brings its stop back.
-- When very many stops are open, they are folded into one new stop of the same robots.
+- When very many stops are open, they are folded into one new stop of each kind.
 - A robot whose `stops.json` is damaged starts stopped.
 
 In a team with `operators`, a robot enters a release when it has verified the signature. It
-releases itself, or everybody if the signed request was for all. Teammates believe it because of
-the team key, which such a team must have.
+releases itself, or ends the stop of all if the signed request was for all. Teammates believe it
+because of the team key, which such a team must have.
 """
 
 from __future__ import annotations
@@ -35,7 +38,14 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from muster.core.stops.requests import FOR_ALL, age_in, earliest_in, reading_text
+from muster.core.stops.requests import (
+    FOR_ALL,
+    age_in,
+    earliest_in,
+    is_for_all,
+    reading_text,
+    still_stopped_text,
+)
 from muster.core.stops.table import NO_STOPS, Key, OpenStop, Stops, key_of
 from muster.core.types import RequestId, RobotId
 
@@ -98,11 +108,12 @@ class StopKeeper:
         """Take a stop of these robots, or else of all. It need not concern this member."""
         with self._lock:
             if len(self.known.open) > SPARE_STOPS + len(self._members):
-                self._become(self.known.folded(request_id), now)
+                self._become(self.known.folded(), now)
             name = request_id or self._nonce()
-            is_for_all = request_id.endswith(FOR_ALL) or self.known.knows(key_of(name, ''))
-            self._add(name, request_id, () if is_for_all else robots, now)
-            if self._is_among(robots) and not self.is_stopped:
+            is_copy = request_id.endswith(FOR_ALL) or self.known.knows(key_of(name, ''))
+            self._add(name, request_id, () if is_copy else robots, now)
+            is_of_all = is_for_all(request_id, robots) or key_of(name, '') in self.known.open
+            if self._is_among(robots) and not self._is_held(by_name=not is_of_all):
                 # The operator still asks for a stop that was released, or uses its id again.
                 self._noted.pop(Note(request_id, False), None)
                 self._add(self._nonce(), request_id, robots, now)
@@ -129,7 +140,7 @@ class StopKeeper:
         """Take a release that needs no signature, or whose signature is verified.
 
         It ends only stops that were known here both when it was ordered, `age_s` ago, and when
-        it first became known. Returns why this robot stays stopped, or nothing.
+        it first became known. Returns why it has failed for this robot, or nothing.
         """
         with self._lock:
             return self._release(request_id, robots, self._advance(now) - age_s, now)
@@ -148,16 +159,31 @@ class StopKeeper:
             if nonce != self._nonce():
                 if Note(request_id, True) not in self._noted:
                     return STALE_SIGNATURE
-                return STOPPED_AGAIN if self.is_stopped else ''
+                return self._failure(request_id.endswith(FOR_ALL))
             try:
                 ordered_at = float(moment)
             except ValueError:
                 return STALE_SIGNATURE
             return refusal() or self._release(request_id, (self.me,), ordered_at, now)
 
-    def release_vehicle(self, vehicle: RobotId, now: float) -> None:
-        """End a vehicle's stops, after a signature over its own challenge was verified."""
-        self.release('', (vehicle,), now)
+    def release_vehicle(self, request_id: RequestId, vehicle: RobotId, now: float) -> None:
+        """Take a release, after a signature over the vehicle's own challenge was verified."""
+        self.release(request_id if request_id.endswith(FOR_ALL) else '', (vehicle,), now)
+
+    def remark(self, request_id: RequestId, robots: Collection[RobotId]) -> str:
+        """Return the message for a release that has succeeded: whom it leaves stopped."""
+        with self._lock:
+            held = self.known.held_by_name() & self._members
+        return still_stopped_text(held) if is_for_all(request_id, robots) else ''
+
+    def is_team_stopped(self, committed: Stops | None, vehicles: Collection[RobotId]) -> bool:
+        """Return whether a stop of all still holds a member, or every robot is stopped by name."""
+        with self._lock:
+            table, members = self.known.merge(committed or NO_STOPS), self._members
+        if any(x.is_for_all and any(map(x.holds, members)) for x in table.open.values()):
+            return True
+        robots = members.difference(vehicles)
+        return bool(robots) and all(map(table.holds, robots))
 
     def is_committed(self, request_id: RequestId, robots: Collection[RobotId]) -> bool:
         """Return whether the team's ledger has a stop of these robots, or else of all."""
@@ -204,15 +230,25 @@ class StopKeeper:
     ) -> str:
         ordered_at = min(ordered_at, self._heard_at.get(key_of(request_id), math.inf))
         older = [key for key in self.known.open if self._heard_at[key] < ordered_at]
-        is_for_all = not robots or request_id.endswith(FOR_ALL)
+        if is_of_all := is_for_all(request_id, robots):
+            older = [key for key in older if not self.known.open[key].is_by_name]
         named = self._members.union(*(one.robots for one in self.known.open.values()))
-        whom = frozenset() if is_for_all else named.intersection(robots)
+        whom = frozenset() if is_of_all else named.intersection(robots)
         was_stopped = self.is_stopped
-        if is_for_all or whom:
+        if is_of_all or whom:
             self._become(self.known.release(request_id, older, whom), now, request_id)
         if self._is_among(robots) and not was_stopped:
             self._note(Note(request_id, True))
-        return STOPPED_AGAIN if self.is_stopped else ''
+        return self._failure(is_of_all)
+
+    def _failure(self, is_of_all: bool) -> str:
+        """Say why a release has left this robot in a stop that it was meant to end."""
+        is_held = self._is_held(by_name=False) if is_of_all else self.is_stopped
+        return STOPPED_AGAIN if is_held else ''
+
+    def _is_held(self, by_name: bool) -> bool:
+        stops = (stop for stop in self.known.open.values() if stop.is_by_name == by_name)
+        return self._has_body and any(stop.holds(self.me) for stop in stops)
 
     def _become(self, table: Stops, now: float, released_by: RequestId | None = None) -> None:
         # A stop of all lasts until every member that anybody knows has been released.

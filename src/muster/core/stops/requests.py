@@ -18,6 +18,8 @@ applies to the `estop` service, and to clients up to 0.5.
 A publisher on `/team/estop` has these options:
 
 - Mean all robots, although a copy names only some: End the `request_id` with `.all-robots`.
+- Learn whom a release of all leaves stopped: Its answers succeed, and their `message` is then
+  `still stopped by name: ` with a list such as `g1_1, g1_3`.
 - State the age of an unsigned release: Set `challenge` to `age_ms=250`.
 - Allow for delays in the network: Use `ReleaseAge` of `muster.core.stops.requests` for
   `challenge`, and give it the answers whose `request_id` ends in `#clock`.
@@ -29,6 +31,7 @@ from __future__ import annotations
 
 import math
 import re
+from collections.abc import Collection
 
 FOR_ALL = '.all-robots'
 """Ends the id of a request that concerns the whole team, whichever robots a copy is addressed to.
@@ -40,6 +43,8 @@ COMMITTED = '#committed'
 CLOCK = '#clock'
 """Follows the request id when a member cannot tell whether a release is older than a stop. The
 `challenge` of that answer is a reading of the member's clock, for `ReleaseAge.hear`."""
+STILL_STOPPED = 'still stopped by name: '
+"""Begins the message of a successful release of all that leaves some robots stopped."""
 COMMIT_S = 1.0
 """[s] for which a client still waits for the commit when all robots have answered."""
 _READING = re.compile(r'([0-9a-f]{16}):(-?[0-9]{1,18})')
@@ -67,6 +72,22 @@ class ReleaseAge:
         """Return the `challenge` of the next unsigned copy."""
         bounds = ','.join(f'{process}:{us}' for process, us in self._earliest_us.items())
         return f'{age_text(now - self._ordered_at)} after={bounds}'
+
+
+def is_for_all(request_id: str, robots: Collection[str]) -> bool:
+    """Return whether a stop or a release concerns the whole team."""
+    return not robots or request_id.endswith(FOR_ALL)
+
+
+def still_stopped_text(robots: Collection[str]) -> str:
+    """Return the message of a successful release of all; empty if nobody stays stopped."""
+    return STILL_STOPPED + ', '.join(sorted(robots)) if robots else ''
+
+
+def still_stopped_in(message: str) -> list[str]:
+    """Return the robots that `still_stopped_text` has named."""
+    is_such = message.startswith(STILL_STOPPED)
+    return message.removeprefix(STILL_STOPPED).split(', ') if is_such else []
 
 
 def reading_text(process: str, now: float) -> str:

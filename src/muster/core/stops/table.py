@@ -17,6 +17,8 @@ from typing import Annotated, TypeAlias
 import msgspec
 from msgspec.structs import replace
 
+from muster.core.stops.requests import FOR_ALL
+
 KEPT_ENDS = 2048
 """Ended stops and releases that a member remembers."""
 RECENT = 8
@@ -41,6 +43,11 @@ class OpenStop(msgspec.Struct, frozen=True):
     is_for_all: bool = False
     """It also holds robots that are not named, such as one that joins."""
     released: tuple[str, ...] = ()
+
+    @property
+    def is_by_name(self) -> bool:
+        """Only a release by name ends it. A late copy of a stop of all names robots too."""
+        return not (self.is_for_all or self.request_id.endswith(FOR_ALL))
 
     def holds(self, robot: str) -> bool:
         return (self.is_for_all or robot in self.robots) and robot not in self.released
@@ -75,6 +82,11 @@ class Stops(msgspec.Struct, frozen=True):
         """Return whether a robot or vehicle is stopped."""
         return any(stop.holds(robot) for stop in self.open.values())
 
+    def held_by_name(self) -> set[str]:
+        """Return the robots and vehicles that a release of all does not free."""
+        stops = (stop for stop in self.open.values() if stop.is_by_name)
+        return {robot for stop in stops for robot in stop.robots if stop.holds(robot)}
+
     def knows(self, key: Key) -> bool:
         return key in self.open or key in self.ended
 
@@ -104,17 +116,20 @@ class Stops(msgspec.Struct, frozen=True):
         ended = {key: self.ended.get(key, number)} if request_id else {}
         return self.merge(Stops(stops, ended, notes))
 
-    def folded(self, request_id: str) -> Stops:
-        """Return the table with one new stop in place of all open ones, for the same robots."""
-        named = sorted({x for stop in self.open.values() for x in (*stop.robots, *stop.released)})
-        stop = OpenStop(
-            request_id,
-            tuple(filter(self.holds, named)),
-            any(stop.is_for_all for stop in self.open.values()),
-            tuple(robot for robot in named if not self.holds(robot)),
-        )
-        key = key_of(repr(stop), *self.open)
-        return self.merge(Stops({key: stop}, dict.fromkeys(self.open, self._next_number())))
+    def folded(self) -> Stops:
+        """Return the table with one new stop of each kind in place of all open ones."""
+        stops = {}
+        for is_by_name in {stop.is_by_name for stop in self.open.values()}:
+            kind = Stops({k: x for k, x in self.open.items() if x.is_by_name == is_by_name})
+            named = sorted({x for one in kind.open.values() for x in (*one.robots, *one.released)})
+            stop = OpenStop(
+                max(one.request_id for one in kind.open.values()),
+                tuple(filter(kind.holds, named)),
+                any(one.is_for_all for one in kind.open.values()),
+                tuple(robot for robot in named if not kind.holds(robot)),
+            )
+            stops[key_of(repr(stop), *kind.open)] = stop
+        return self.merge(Stops(stops, dict.fromkeys(self.open, self._next_number())))
 
     def summary(self, asked: Iterable[Key] = ()) -> Stops:
         """Return the open stops, the newest ends, and the ends of the stops that are asked for."""

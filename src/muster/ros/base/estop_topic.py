@@ -93,4 +93,6 @@ class EstopTopic:
         response.success = not response.message
         if is_addressed and (answer := self._complete(request, response)) is not None:
             answer.roster = sorted(self._roster())
+            if request.release and answer.success and not answer.message:
+                answer.message = keeper.remark(request_id, robots)
             qos.try_publish(self._responses, answer)

@@ -32,6 +32,7 @@ from muster.core.services.learning.types.records import Memory
 from muster.core.services.rollout.hooks import RolloutMember
 from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder, ModelsSensed
 from muster.core.services.vehicles.types.messages import VehicleState
+from muster.core.services.vehicles.types.records import VehicleRecord
 from muster.core.types import Instant, RobotId, StorageError
 from muster.execution.authority import Authority
 from muster.ros.base import names
@@ -193,10 +194,15 @@ class CoordinatorNode(PollingNode):
             self._driver.attach(self._link_vehicles(self._vehicles, self._driver))
 
     def _link_vehicles(self, files: VehicleFiles, driver: Driver) -> VehicleLink:
-        def is_recorded(vehicle: RobotId) -> bool:
+        def record_of(vehicle: RobotId) -> VehicleRecord | None:
             top = driver.machine.top_replica() if driver.machine else None
-            record = top.ledger.vehicles.get(vehicle) if top is not None else None
-            return record is not None and record.is_stopped
+            return top.ledger.vehicles.get(vehicle) if top is not None else None
+
+        def is_recorded(vehicle: RobotId) -> bool:
+            return (record := record_of(vehicle)) is not None and record.is_stopped
+
+        def has_strayed(vehicle: RobotId) -> bool:
+            return (record := record_of(vehicle)) is not None and bool(record.stop_reason)
 
         def make_estop(states: Mapping[RobotId, VehicleState]) -> VehicleEstop:
             return VehicleEstop(
@@ -211,6 +217,7 @@ class CoordinatorNode(PollingNode):
                 self._verifier,
                 partial(record_estop, self.event_log, driver.archive),
                 self._config.stops,
+                has_strayed,
             )
 
         return VehicleLink(files, self._config.me, driver.step, self.event_log.warn, make_estop)

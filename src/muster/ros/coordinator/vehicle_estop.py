@@ -25,7 +25,7 @@ from muster.core.services.vehicles.types.config import VehicleConfig
 from muster.core.services.vehicles.types.events import VehicleStopAsked
 from muster.core.services.vehicles.types.messages import VehicleState
 from muster.core.stops.keeper import StopKeeper
-from muster.core.stops.requests import age_in
+from muster.core.stops.requests import age_in, is_for_all, still_stopped_in, still_stopped_text
 from muster.core.types import RequestId, RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.estop_topic import asks_for_time
@@ -54,6 +54,7 @@ class VehicleEstop:
     ----------
     states : the last state of each vehicle that this member is connected to.
     is_recorded : whether the ledger has a vehicle as stopped.
+    has_strayed : whether the team itself has stopped a vehicle, which counts as a stop by name.
     record : tells the team's events and the archive of a stop or a release.
     """
 
@@ -70,8 +71,9 @@ class VehicleEstop:
         verifier: Verifier | None,
         record: Callable[[RobotId, RequestId, bool, bool], None],
         keeper: StopKeeper | None = None,
+        has_strayed: Callable[[RobotId], bool] = lambda name: False,
     ) -> None:
-        self._keeper = keeper
+        self._keeper, self._has_strayed = keeper, has_strayed
         self._node, self._vehicles, self._states = node, vehicles, states
         self._step, self._roster = step, roster
         self._is_leader, self._is_recorded = is_leader, is_recorded
@@ -109,7 +111,7 @@ class VehicleEstop:
                     response = EstopResponse(
                         request_id=request.request_id,
                         robot=name,
-                        success=not trouble,
+                        success=not trouble or bool(still_stopped_in(trouble)),
                         message=trouble,
                         challenge=self._challenges[name] if trouble == UNSIGNED else '',
                         roster=sorted(self._roster()),
@@ -135,6 +137,7 @@ class VehicleEstop:
         return NO_LEADER if trouble is None and is_late else trouble
 
     def _release(self, name: RobotId, request: EstopRequest, key: _Key) -> str | None:
+        is_of_all = is_for_all(request.request_id, request.robots)
         # A release is passed on once, so that a late copy does not undo a newer stop.
         if key not in self._done:
             challenge, keeper = self._challenges[name], self._keeper
@@ -147,23 +150,37 @@ class VehicleEstop:
             if refusal := release_refusal(self._verifier, name, challenge, request):
                 return refusal
             self._tell_keeper(name, request)
-            self._pass_on(*key)
+            if not is_of_all or self._is_freed_with_all(name):
+                self._pass_on(*key)
+            self._done.add(key)
+        if is_of_all and self._is_stopped_by_name(name):
+            return still_stopped_text([name])
         if name in self._stopped:
             return 'it was stopped again since'
         may_answer = self._verifier is not None or self._is_leader()
         return '' if may_answer and not self._is_recorded(name) else None
+
+    def _is_stopped_by_name(self, name: RobotId) -> bool:
+        is_named = self._keeper is not None and name in self._keeper.known.held_by_name()
+        return is_named or self._has_strayed(name)
+
+    def _is_freed_with_all(self, name: RobotId) -> bool:
+        """A release of all also leaves a vehicle alone that only somebody else has paused."""
+        is_stopped = name in self._stopped or self._is_recorded(name)
+        return is_stopped and not self._is_stopped_by_name(name)
 
     def _tell_keeper(self, name: RobotId, request: EstopRequest) -> None:
         """The thread that serves the robot's own stop may hear the request only later."""
         if self._keeper is None:
             return
         request_id, now = request.request_id[:ID_LENGTH], steady_now()
+        robots = (name,) if request.robots else ()
         if not request.release:
-            self._keeper.stop(request_id, (name,), now)
+            self._keeper.stop(request_id, robots, now)
         elif self._verifier is None:
-            self._keeper.release(request_id, (name,), now, age_in(request.challenge))
+            self._keeper.release(request_id, robots, now, age_in(request.challenge))
         else:
-            self._keeper.release_vehicle(name, now)
+            self._keeper.release_vehicle(request_id, name, now)
 
     def _pass_on(self, name: RobotId, request_id: RequestId, is_release: bool) -> None:
         self._done.add((name, request_id, is_release))

@@ -369,3 +369,11 @@ dismissal:
 pauses: {events: [{request: {any: [pause, hold, pause_robot, send_home]}}]}
 changed orders: {share: 0.25, events: [{request: {any: [cancel, amend, take_back, interrupt]}}]}
 any request: {share: 0.6, events: [{request: $operation}, {request: $operation}]}
+stops of both kinds:  # The release of all leaves one robot stopped, until an alert calls the operator.
+  is_drawn_apart: true
+  share: 0.06
+  shows: ['requests: release_estop']
+  events:
+    - {at: {any: [4, 9]}, request: estop, robot: $robot}
+    - {at: 6.5, request: estop}
+    - {at: 12, request: release_estop}

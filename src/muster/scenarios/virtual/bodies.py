@@ -17,7 +17,7 @@ from muster.client.transport import CameraPicture, DriveCommand, DriveState, Sto
 from muster.client.unconfirmed import unconfirmed_text
 from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.ledger.help_requests import no_request_for_help
-from muster.core.stops.requests import COMMIT_S, FOR_ALL
+from muster.core.stops.requests import COMMIT_S, FOR_ALL, still_stopped_in
 from muster.core.types import RobotId, Stop, person_of
 from muster.execution import locating
 from muster.execution.executor import SkillExecutor
@@ -57,8 +57,24 @@ def estop(
             if answer is not None:
                 answers[name] = answer
 
+    def held_by_name() -> set[RobotId]:
+        """Those that a release of all leaves stopped, such as a vehicle that has strayed."""
+        if robots or is_stopped:
+            return set()
+        held = {name for name, record in run.ledger.vehicles.items() if record.stop_reason}
+        for name, host in link.observer.hosts.items():
+            named = still_stopped_in(host.stops.remark(request_id, robots))
+            held.update(one for one in named if one == name or one not in link.observer.hosts)
+        return held
+
+    def was_stopped(name: RobotId) -> bool:
+        record = run.ledger.vehicles.get(name)
+        is_known = any(host.stops.known.holds(name) for host in hosts.values())
+        return is_known or (record is not None and record.is_stopped)
+
+    told = [x for x in asked if x in vehicles and (robots or is_stopped or was_stopped(x))]
     repeat()
-    for name in filter(vehicles.__contains__, asked):
+    for name in sorted({*told} - held_by_name()):
         run.stop_vehicle(name, is_stopped)
         if recorder := run.leader:
             at = link.observer.time_of(recorder)
@@ -66,6 +82,8 @@ def estop(
                 link.publish(recorder, effect)
 
     def is_done(name: RobotId) -> bool:
+        if name in vehicles and name in held_by_name():
+            return True
         if name in vehicles:
             record = run.ledger.vehicles.get(name)
             return vehicles[name].is_paused if is_stopped else not (record and record.is_stopped)
@@ -83,12 +101,13 @@ def estop(
         yield from link.until(is_committed, COMMIT_S)
     silent = tuple(name for name in asked if not is_done(name))
     refused = {name: answers[name] for name in asked if answers.get(name)}
+    held = tuple(sorted(held_by_name()))
     committed = is_committed() if is_stopped else None
     keepers = filter(None, (host.top_replica() for host in link.observer.hosts.values()))
     newest = max(keepers, key=lambda one: one.applied_index, default=None)
     bounds = motion_bounds(newest.ledger) if newest is not None and is_stopped else {}
     return StopReport(
-        done=tuple(name for name in asked if name not in (*silent, *refused)),
+        done=tuple(name for name in asked if name not in (*silent, *refused, *held)),
         refused=refused,
         silent=silent,
         troubles=(
@@ -96,6 +115,7 @@ def estop(
             *(f'{name}: {reason}' for name, reason in refused.items()),
         ),
         is_committed=committed,
+        still_stopped=held,
         without_radio={name: bounds[name] for name in silent if name in bounds},
     )
 

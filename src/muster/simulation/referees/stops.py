@@ -9,6 +9,8 @@ a robot nor the ledger whether a stop is in force. A stop binds a robot
 1. at once, if the robot has radio and a running process when it is sent;
 2. after `PASS_ON_S` in contact with a teammate that has heard it;
 3. as soon as it reaches a majority, if that has had `COMMIT_S` to record the stop.
+
+A release of all ends only a stop of all. While a stop binds every robot, no machine may start.
 """
 
 from __future__ import annotations
@@ -19,7 +21,9 @@ from dataclasses import dataclass
 from functools import partial
 
 from muster.core.coordinator.base.effects import StartTask
-from muster.core.types import RobotId
+from muster.core.ledger.commands import ApplyRequest, Command
+from muster.core.ledger.ledger import Ledger
+from muster.core.types import ReportCommand, Request, RequestId, RobotId
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.referees.checker import Checker, Report, Run
@@ -32,7 +36,7 @@ SLACK_M = 0.1
 
 @dataclass
 class _Stop:
-    """The stop of one robot."""
+    """The stop of one robot, by its name or with all."""
 
     sent_at: float
     heard_by: set[RobotId]
@@ -45,25 +49,30 @@ class _Stop:
 
 
 class StopChecker(Checker):
-    """Finds bodies that walk or work while a stop binds them."""
+    """Finds bodies that walk or work while a stop binds them, and machines that start then."""
 
     def __init__(self, run: Run, report: Report) -> None:
         super().__init__(run, report)
-        self._stops: dict[RobotId, _Stop] = {}
+        self._stops: dict[tuple[RobotId, bool], _Stop] = {}
+        """By robot, and whether all were stopped."""
+        self._claims: dict[RequestId, bool] = {}
+        """For each request to start a machine, whether all robots stood when it was first sent."""
 
     def stop_sent(self, robots: Sequence[RobotId], is_stopped: bool) -> None:
         run, now = self._run, self._run.agenda.now
         for name in (one for one in robots or self._bodies if one in self._bodies):
             if not is_stopped:
-                self._stops.pop(name, None)
-            elif name not in self._stops:
+                self._stops.pop((name, True), None)
+                if robots:
+                    self._stops.pop((name, False), None)
+            elif (name, not robots) not in self._stops:
                 heard_by = set(filter(self._hears, run.robots))
-                stop = self._stops[name] = _Stop(now, heard_by, now, not robots)
+                stop = self._stops[name, not robots] = _Stop(now, heard_by, now, not robots)
                 run.agenda.after(LOOK_S, partial(self._delivered, name, stop))
-        of_all = [name for name, stop in self._stops.items() if stop.is_of_all]
+        of_all = [name for name, is_of_all in self._stops if is_of_all]
         if not is_stopped and all(map(self._has_left, of_all)):
             for name in of_all:  # A stop of all ends with the release of the last member.
-                del self._stops[name]
+                del self._stops[name, True]
 
     def _has_left(self, name: RobotId) -> bool:
         ledger = self._run.ledger
@@ -71,9 +80,26 @@ class StopChecker(Checker):
         return is_gone or name in ledger.duty.left
 
     def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
-        stop = self._stops.get(body.robot)
-        if stop is not None and self._run.agenda.now > stop.stands_from:
+        if self._stops and (stop := self._binding(body.robot)) is not None:
             self._offend(body.robot, stop, f'works on {work.task_id}')
+
+    def requested(self, request: Request) -> None:
+        if isinstance(request, ReportCommand) and request.outcome == 'sent':
+            self._claims.setdefault(request.request_id, self._are_all_bound())
+
+    def decided(self, command: Command | None, ledger: Ledger) -> None:
+        request = command.request if isinstance(command, ApplyRequest) else None
+        if isinstance(request, ReportCommand) and self._claims.pop(request.request_id, False):
+            known = ledger.recall_request(request.request_id)
+            if known is not None and known[0].accepted and self._are_all_bound():
+                self._report(request.name, f'{request.name} starts while all robots are stopped')
+
+    def _are_all_bound(self) -> bool:
+        return all(self._binding(name) is not None for name in self._bodies)
+
+    def _binding(self, name: RobotId) -> _Stop | None:
+        stops = filter(None, (self._stops.get((name, False)), self._stops.get((name, True))))
+        return next((stop for stop in stops if self._run.agenda.now > stop.stands_from), None)
 
     def _delivered(self, name: RobotId, stop: _Stop) -> None:
         stop.heard_by = set(filter(self._hears, stop.heard_by))
@@ -82,7 +108,7 @@ class StopChecker(Checker):
         self._look(name, stop)
 
     def _look(self, name: RobotId, stop: _Stop) -> None:
-        if self._stops.get(name) is not stop:
+        if self._stops.get((name, stop.is_of_all)) is not stop:
             return
         self._run.agenda.after(LOOK_S, partial(self._look, name, stop))
         velocity = self._bodies[name].legs.velocity

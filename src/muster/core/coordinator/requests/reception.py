@@ -68,6 +68,10 @@ NOT_ALL_UPGRADED = (
     'start the others, or have them leave; `muster estop`, `pause` and `resume` work meanwhile'
 )
 NO_LEARNING = 'the team does not learn: a robot has `learning: false`'
+TEAM_STOPPED = (
+    'all robots were stopped, so no machine is started; ask again after `muster estop --all '
+    '--release`, or when a robot that was stopped by name has been released'
+)
 STREAM_REQUESTS, STREAM_S = 4, 0.012
 """While so many requests come within so long [s], each waits that long for others. Entries that
 travel together share their envelopes, answers and disk syncs, and compress well."""
@@ -289,10 +293,21 @@ class Reception:
                 is_stale = flaw == stale_reason(request, ledger)
                 return flaw, refusals.REVISION_CHANGED if is_stale else refusals.INVALID
             return self._refusal(whole, now) if needs_review(request, ledger) else ('', '')
+        if self._starts_machine_in_stop(request):
+            return TEAM_STOPPED, refusals.CONFLICT
         if full := self._lacks_room(request):
             return full, refusals.LIMIT_REACHED
         reason = self._reason_to_refuse(request, now)
         return reason, refusals.INVALID if reason else ''
+
+    def _starts_machine_in_stop(self, request: Request) -> bool:
+        """The leader's own table counts too, because it has a stop before the ledger does."""
+        if not (self._site and isinstance(request, types.ReportCommand)):
+            return False
+        config, committed = self._site[0], self._replica.ledger.duty.stops
+        if request.outcome != 'sent' or config.stops is None:
+            return False
+        return config.stops.is_team_stopped(committed, config.vehicles)
 
     def _lacks_room(self, request: Request) -> str:
         """Say why the team takes no further task; empty if it does."""

@@ -233,6 +233,11 @@ def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> str:
         return f'{name} reports a load, but robots find none; check its sensor and its place'
     if (command := station.command) is None or not command.is_open:
         return ''
+    if command.state == 'pending' and ledger.duty.stops and ledger.duty.stops.open:
+        return (
+            f'{command.name} is not sent to {name}; end any stop of all with `muster estop --all '
+            '--release`, and check the link to its equipment'
+        )
     if command.state == 'pending':
         return f'nothing sends {command.name} to {name}; start the link to its equipment'
     task = ledger.tasks.get(command.task_id)

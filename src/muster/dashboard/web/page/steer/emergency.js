@@ -14,7 +14,7 @@ export function emergency(team, steering) {
   const goOn = byId('go-on');
   byId('stop-all').addEventListener('click', () => steering.stop(true));
   goOn.addEventListener('click', async () => {
-    const text = 'They may move at once. See that nobody is near them.';
+    const text = 'They may move at once. See that nobody is near them. Robots that were stopped by name stay stopped.';
     if (await confirm('Let all robots go on?', text, 'Let them go on')) await steering.stop(false);
   });
   team.listen((patch) => {

@@ -74,9 +74,11 @@ export class Steering {
   async stop(isStopped, robots = []) {
     const route = isStopped ? 'api/v1/estop' : 'api/v1/estop/release';
     const report = await post(route, { robots });
-    const { error, troubles = ['No answer: the robots may still move.'] } = report;
+    const { error, troubles = ['No answer: the robots may still move.'], still_stopped: held = [] } = report;
     const whom = robots.length ? robots.join(', ') : 'All robots';
-    if (error || troubles.length) tell(error ?? `${troubles.join('. ')}.`, { isRefusal: true });
+    const notes = held.length ? [`Still stopped by name: ${held.join(', ')}. Select each to let it go on`] : [];
+    if (error || troubles.length) tell(error ?? `${[...troubles, ...notes].join('. ')}.`, { isRefusal: true });
+    else if (held.length) tell(`${notes[0]}.`, { isRefusal: true });
     else if (report.is_committed) tell(`${whom}: stopped. The stop is committed.`);
     else if (report.is_committed === false) tell(`${whom}: stopped. The stop is not committed yet.`);
     else tell(`${whom}: ${isStopped ? 'stopped' : 'going on'}.`);
