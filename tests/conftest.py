@@ -137,6 +137,14 @@ def breadth(pytestconfig):
     return choose
 
 
+@pytest.fixture(autouse=True, scope='session')
+def _own_configuration(tmp_path_factory):
+    """`muster init` creates an operator's key, which must not land in the developer's account."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv('XDG_CONFIG_HOME', str(tmp_path_factory.mktemp('config')))
+        yield
+
+
 @pytest.fixture
 def domain_id():
     """A DDS domain that is reserved for this test.

@@ -8,13 +8,19 @@ import json
 import os
 import subprocess
 import sys
+import tarfile
 from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
 
+from muster.cli.commands.init import JOBS
 from muster.cli.main import cli
 from muster.core.types import ConfigurationError
+from muster.runtime.access.key_file import read_keys
+from muster.runtime.access.signers import Role, read_signers
+from muster.runtime.access.signing_key import own_key
+from muster.runtime.access.team_keys import link_key_path, missing_keys, path_of
 from muster.runtime.files.scenario_file import Scenario
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
@@ -76,6 +82,7 @@ def test_colcon_installs_the_launch_file_beside_the_team(tmp_path):
     run('colcon', 'build', folder=tmp_path)
     share = tmp_path / 'install' / 'lab' / 'share' / 'lab'
     assert (share / 'launch' / 'team.launch.py').is_file()
+    assert read_keys(share / 'keys' / 'team.keys').team == 'lab'
     assert muster('check', share / 'scenario.yaml').exit_code == 0
 
 
@@ -105,3 +112,43 @@ def test_a_file_of_the_wrong_kind_gets_one_sentence(project, given, wanted):
     with pytest.raises(ConfigurationError, match=f'this is a {given}.* but a {wanted}') as caught:
         read_yaml(project / f'{given}.yaml', KINDS[wanted])
     assert '\n' not in str(caught.value)
+
+
+@pytest.mark.parametrize('job', [(), *(('--job', one) for one in JOBS)])
+def test_a_new_project_takes_orders_only_from_its_owner_and_its_links(tmp_path, job):
+    assert muster('init', tmp_path / 'lab', *job).exit_code == 0
+    team = read_yaml(file := tmp_path / 'lab' / 'team.yaml', Team)
+    assert read_keys(path_of(team.keys, file)).team == 'lab'
+    roles = {x.public_key: x.role for x in read_signers(path_of(team.operators, file)).values()}
+    link = own_key(link_key_path(team, file))
+    assert roles == {own_key().public_key: Role.ADMIN, link.public_key: Role.DISPATCHER}
+
+
+def test_a_clone_lacks_the_keys_and_is_told_how_to_get_them(project, tmp_path):
+    git = ['git', '-C', project, '-c', 'user.name=a', '-c', 'user.email=a@example.org']
+    for words in ['init'], ['add', '-A'], ['commit', '-m', 'a'], ['clone', '.', tmp_path / 'b']:
+        subprocess.run([*git, *words], check=True, capture_output=True)
+    file = tmp_path / 'b' / 'team.yaml'
+    assert file.exists() and not file.with_name('keys').exists()
+    checked = muster('check', '--strict', file)
+    assert checked.exit_code == 0 and 'muster keys setup' in ' '.join(checked.output.split())
+    assert muster('keys', 'setup', file).exit_code == 0
+    made = {one: one.read_bytes() for one in file.with_name('keys').iterdir()}
+    assert not missing_keys(read_yaml(file, Team), file)
+    assert muster('keys', 'setup', file).exit_code == 0
+    assert made == {one: one.read_bytes() for one in file.with_name('keys').iterdir()}
+
+
+def test_nothing_is_written_if_the_owner_can_have_no_key(tmp_path, monkeypatch):
+    (tmp_path / 'damaged').write_text('{')
+    monkeypatch.setenv('MUSTER_OPERATOR_KEY', str(tmp_path / 'damaged'))
+    assert muster('init', tmp_path / 'lab').exit_code == 2
+    assert not (tmp_path / 'lab').exists()
+
+
+@pytest.mark.slow
+def test_an_archive_of_the_project_holds_no_key(project):
+    run('python', 'setup.py', '--quiet', 'sdist', folder=project)
+    with tarfile.open(next(project.glob('dist/*'))) as archive:
+        names = ' '.join(archive.getnames())
+    assert 'team.yaml' in names and '/keys/' not in names

@@ -93,6 +93,7 @@ def start(folder: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Any]:
 
 def test_the_robot_works_and_stops_when_muster_dies(start: Any) -> None:
     assert start('muster', 'sim', 'world', 'roadmap', 'lab.yaml', '-o', 'lab.yaml').wait() == 0
+    assert start('muster', 'keys', 'setup', 'my_team.yaml').wait() == 0
     body = start(sys.executable, 'body.py', '--ros-args', '-r', '__ns:=/g1_1')
     robot = ('muster_robot', '--team', 'my_team.yaml', '--robot', 'g1_1', '--data', 'data')
     muster = start(*robot)

@@ -53,6 +53,7 @@ TEAM = """
 team: mine
 world: lab.yaml
 network: subnet
+trusted_network: true
 robots: [{name: g1_1, start: [0, 0, 0], capabilities: [walk]}]
 skills: {go_to: {requires: [walk], stops: [1, 8]}}
 """

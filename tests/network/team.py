@@ -49,6 +49,7 @@ NETWORK = {
     # Shared memory would reach from one host into the other.
     'FASTDDS_BUILTIN_TRANSPORTS': 'UDPv4',
     'ROS_AUTOMATIC_DISCOVERY_RANGE': 'SUBNET',
+    'MUSTER_TRUSTED_NETWORK': '1',
     'ROS_DOMAIN_ID': '0',
 }
 

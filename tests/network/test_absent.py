@@ -44,7 +44,13 @@ with RosSession('peer', {}) as session:
 def test_absent_computers_cost_a_live_peer_no_message_and_no_time(tmp_path):
     numbers = (*range(101, 121), 1, 2, 3, 4)
     robots = [{'name': f'r{n}', 'start': [n, 0, 0], 'address': f'10.83.0.{n}'} for n in numbers]
-    team = {'team': 'lab', 'world': 'warehouse', 'network': 'subnet', 'skills': {'go_to': {}}}
+    team = {
+        'team': 'lab',
+        'world': 'warehouse',
+        'network': 'subnet',
+        'trusted_network': True,
+        'skills': {'go_to': {}},
+    }
     (file := tmp_path / 'team.yaml').write_text(json.dumps(team | {'robots': robots}))
     with ExitStack() as stack:
         switch = stack.enter_context(Switch())

@@ -37,6 +37,7 @@ TEAM = """
 team: lab
 world: hall.yaml
 network: subnet
+trusted_network: true
 robots:
   - {name: r1, start: [0, 0, 0], capabilities: [walk], address: 10.83.0.1, interface: eth0}
   - {name: r2, start: [2, 0, 0], capabilities: [walk], address: 10.83.0.2}

@@ -39,6 +39,7 @@ TEAM = """
 team: site
 world: hall.yaml
 network: subnet
+trusted_network: true
 robots:
   - {name: r1, start: [-0.5, 0, 0], address: 10.83.0.1}
   - {name: r2, start: [-0.5, 8, 0], address: 10.83.0.2}

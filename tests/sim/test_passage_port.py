@@ -11,8 +11,13 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from muster_msgs.msg import TaskRequest, TaskResponse
+from builtin_interfaces.msg import Time
+from muster_msgs.msg import TaskRequest, TaskResponse, TeamStatus
+from rclpy.serialization import deserialize_message
 
+from muster.ros.base.conversions import request_from_msg
+from muster.runtime.access.signers import UNSIGNED, Role, Signer, Verifier, write_signers
+from muster.runtime.access.signing_key import create_key
 from muster.runtime.faults.failures import Failure
 from muster_sim.ros.passage_port import PassagePort
 from muster_sim.scene.passages import Passages
@@ -73,3 +78,30 @@ def test_a_lane_stays_closed_until_all_that_blocks_it_is_gone() -> None:
     assert team.asked == [True]
     team.pass_time(6.0)
     assert team.asked == [True, False]
+
+
+def test_a_team_that_requires_signatures_gets_them(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv('MUSTER_OPERATOR_KEY', str(tmp_path / 'key'))
+    signer = Signer(Role.OPERATOR, create_key(tmp_path / 'key', 'alice').public_key)
+    write_signers(tmp_path / 'list', {'alice': signer})
+    verifier, sent, hear = Verifier(tmp_path / 'list', 'lab'), [], {}
+    node: Any = SimpleNamespace(
+        create_publisher=lambda *_: SimpleNamespace(publish=sent.append),
+        create_subscription=lambda kind, topic, callback, *_, **__: hear.update({kind: callback}),
+    )
+    port = PassagePort(node, ('one',), Passages(warehouse()), node, lambda request: None)
+    state = Team()._state
+    monkeypatch.setattr('muster_sim.ros.passage_port.AGAIN_S', 0.0)
+    monkeypatch.setattr(port, '_known_to_be_blocked', lambda state: frozenset({LANE}))
+    port.tick(state)
+    hear[TaskResponse](TaskResponse(request_id=sent.pop().request_id, reason=UNSIGNED))
+    hear[TeamStatus](TeamStatus(team='lab', stamp=Time(sec=500)))
+    port.tick(state)
+    signed = sent.pop()
+    content, signature = bytes(signed.request), bytes(signed.signature)
+    request = request_from_msg(deserialize_message(content, TaskRequest))
+    at_ms = signed.signed_at_ms
+    assert not verifier.request_refusal(request, content, signed.team, at_ms, signature, 501.0)
+    hear[TaskResponse](TaskResponse(request_id=request.request_id, accepted=True))
+    port.tick(state)
+    assert request.is_closed and not sent

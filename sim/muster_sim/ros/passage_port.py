@@ -26,9 +26,11 @@ from muster.core.site.roadmap import lane
 from muster.core.types import ConfigurationError, Pose2D, RobotId, SetLane
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import request_to_msg
+from muster.runtime.access.signers import UNSIGNED
 from muster.runtime.faults.failures import Failure, renewed_duration
 from muster_sim.requests import Obstruct
 from muster_sim.ros.patience import await_effect
+from muster_sim.ros.request_signer import RequestSigner
 from muster_sim.scene.obstacles import OBSTACLES
 from muster_sim.scene.passages import Lane, Passages
 from muster_sim.snapshot import Snapshot
@@ -66,6 +68,9 @@ class PassagePort:
         obstruct: Callable[[Obstruct], object],
     ) -> None:
         self._robots = robots
+        self._node, self._group = node, group
+        self._signer: RequestSigner | None = None
+        """Made when the team turns out to require signatures."""
         self._passages = passages
         self._obstruct = obstruct
         self._requests = node.create_publisher(TaskRequest, names.TASK_REQUESTS, qos.REQUESTS)
@@ -147,7 +152,10 @@ class PassagePort:
             if self._open and time.monotonic() >= self._due:
                 self._due = time.monotonic() + AGAIN_S
                 for request in self._open.values():
-                    self._requests.publish(request_to_msg(request))
+                    if self._signer is None:
+                        self._requests.publish(request_to_msg(request))
+                    else:
+                        self._signer.publish(request)
 
     def _known_to_be_blocked(self, state: Snapshot) -> frozenset[Lane]:
         """Everybody knows of doors, but not of one that has just jammed."""
@@ -171,7 +179,13 @@ class PassagePort:
 
     def _on_response(self, response: TaskResponse) -> None:
         with self._change:
-            request = self._open.pop(response.request_id, None)
+            request_id = (
+                self._signer.own_id(response.request_id) if self._signer else response.request_id
+            )
+            if request_id in self._open and response.reason == UNSIGNED:
+                self._signer = self._signer or RequestSigner(self._node, self._group)
+                return
+            request = self._open.pop(request_id, None)
             if request is None or not response.accepted:
                 return
             change = self._kept_closed.add if request.is_closed else self._kept_closed.discard

@@ -44,6 +44,7 @@ from muster.ros.skills.nav2 import nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
+from muster.runtime.access.team_keys import missing_keys, path_of
 from muster.runtime.brake import Brake
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.crash_mark import CrashMark
@@ -53,7 +54,6 @@ from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.local_time import site_file
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import Team, read_team
-from muster.runtime.paths import user_path
 from muster.runtime.processes.dds_profile import (
     address_watch,
     local_limits,
@@ -63,6 +63,7 @@ from muster.runtime.processes.dds_profile import (
 )
 from muster.runtime.processes.dds_reach import hiding_profile
 from muster.runtime.processes.dds_sockets import SocketRenewal
+from muster.runtime.processes.exposure import exposure, range_environment
 from muster.runtime.processes.stop_signals import set_on_stop_signals
 from muster.runtime.squad_checks import squad_weaknesses
 from muster.runtime.stop_file import StopFile
@@ -127,13 +128,14 @@ class Robot:
         capabilities = config.profile.capabilities
         mappings = {} if is_witness else call_mappings(team_file, team_model, robot, capabilities)
         policies = {} if is_witness else policy_skills(team_file, team_model, capabilities)
+        if problem := missing_keys(team_model, team_file) or exposure(team_model, os.environ):
+            raise ConfigurationError(problem)
         key_file = None
         if team_model.keys:
-            key_file = KeyFile(team_file.parent / user_path(team_model.keys), team_model.team)
+            key_file = KeyFile(path_of(team_model.keys, team_file), team_model.team)
         verifier = None
         if team_model.operators:
-            operators = team_file.parent / user_path(team_model.operators)
-            verifier = Verifier(operators, team_model.team)
+            verifier = Verifier(path_of(team_model.operators, team_file), team_model.team)
         section = team_model.vda5050
         vehicles = VehicleFiles(section, world, team_file.parent) if section else None
         data = resolve_data(data, team_model.team, robot)
@@ -153,6 +155,7 @@ class Robot:
             config, stops=self._stops.keeper, follows_crash=self._mark.follows_crash
         )
         groups = upper_groups(team_model, robot if contacts else '')
+        os.environ.update(range_environment(team_model, os.environ))
         unreachable = _reach_warning(team_model, team_file, robot)
         squads = {*(one.squad for one in team_model.robots), *(one.name for one in groups)}
         lists = _task_lists(command_line, squads)
@@ -389,6 +392,11 @@ def _reach_warning(team: Team, file: Path, member: str) -> str:
         )
     if team.network == 'subnet' and (limits := ' and '.join(local_limits(os.environ))):
         return f'no other computer reaches {member}, not even with `muster estop`: unset {limits}'
+    if 'network' not in team.model_fields_set and stays_local(os.environ):
+        return (
+            f'no other computer reaches {member}, not even with `muster estop`: for that, write '
+            f'`network: subnet` in {file.name}'
+        )
     return ''
 
 

@@ -56,6 +56,7 @@ because it may be meant to show a refusal.
 
 from __future__ import annotations
 
+import os
 import warnings
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
@@ -66,6 +67,7 @@ from typing import Any
 
 from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
+from muster.runtime.access.team_keys import missing_keys
 from muster.runtime.configure import coordinator_config
 from muster.runtime.equipment_file import (
     equipment_path,
@@ -81,6 +83,7 @@ from muster.runtime.files.team_file import SHIPPED_MODELS, Team, read_team, with
 from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import read_yaml, with_lines
+from muster.runtime.processes.exposure import exposure
 from muster.runtime.squad_checks import squad_weaknesses, survived_losses
 from muster.sites.camera_view import CameraView
 from muster.sites.document import Element, read_document
@@ -263,6 +266,13 @@ def _check_team(
     if any(finding.rule == BAD_NUMBER for finding in findings):
         return
     findings += _in(path, check_team(team, world))
+    if missing := missing_keys(team, path):
+        notes.append(missing)
+    if exposed := exposure(team, os.environ):
+        findings += _in(
+            path,
+            [Finding(Severity.WARNING, 'open_network', f'{exposed}; its robots refuse to start')],
+        )
     findings += _in(path, check_people(team, world, path.parent))
     notes += (*radio_notes(team, world), *people_notes(team, world))
     for section, key in (team, 'edition'), (team.coordination, 'leave_keeps_floor'):

@@ -77,6 +77,9 @@ def serve(team_name: str, name: str | None, local_only: bool) -> None:
     from muster.client.ros.team_link import team_environment
     from muster.equipment.plant import Plant
     from muster.equipment.service import EquipmentService
+    from muster.runtime.access.signing_key import KEY_VARIABLE
+    from muster.runtime.access.team_keys import link_key_path
+    from muster.runtime.files.share import find_config
     from muster.runtime.processes.stop_signals import StopSignals
 
     try:
@@ -84,6 +87,8 @@ def serve(team_name: str, name: str | None, local_only: bool) -> None:
     except ConfigurationError as error:
         echo(str(error), err=True)
         sys.exit(os.EX_CONFIG)
+    if key := link_key_path(team, find_config(team_name, 'teams')):
+        os.environ.setdefault(KEY_VARIABLE, str(key))
     logging.basicConfig(level=logging.INFO, format='%(asctime)s %(message)s')
     own_name, ros = (name or socket.gethostname())[:64], team_environment()
 

@@ -36,12 +36,18 @@ def init(folder: Path, name: str | None, as_json: bool, job: str | None = None) 
     it has a mission and a guide instead of a skill, and needs no installation. No file that is
     there already is changed.
 
+    Its keys are in the folder `keys`, which git ignores. This account becomes its first operator.
+
     \b
     Example:
       muster init my_team
       muster rehearse my_team/scenario.yaml
     """
+    from muster.client.identity import account
+    from muster.runtime.access.team_keys import account_key, create_missing
     from muster.runtime.files.share import share_folder
+    from muster.runtime.files.team_file import Team
+    from muster.runtime.files.yaml_file import read_yaml
     from muster.sites.writing import write_files
 
     name = _checked(name or re.sub('[^a-z0-9]+', '_', folder.resolve().name.lower()).strip('_'))
@@ -50,13 +56,17 @@ def init(folder: Path, name: str | None, as_json: bool, job: str | None = None) 
         parts = template.relative_to(templates).with_suffix('').parts
         path = folder.joinpath(*(name if one == 'package' else one for one in parts))
         files[path] = template.read_bytes().replace(b'@name@', name.encode())
-    if there := [str(path) for path in files if path.exists() or path.is_symlink()]:
+    if there := [
+        str(path) for path in (*files, folder / 'keys') if path.exists() or path.is_symlink()
+    ]:
         raise ConfigurationError(
             f'{", ".join(there)} would be replaced, so nothing was written; name another folder'
         )
+    owner, team_file = account_key(account()), folder / 'team.yaml'
     write_files(files)
+    keys = create_missing(read_yaml(team_file, Team), team_file, owner)
     if as_json:
-        echo(json.dumps({'name': name, 'files': [*map(str, files)]}))
+        echo(json.dumps({'name': name, 'files': [*map(str, (*files, *keys))]}))
         return
     quoted = shlex.quote(str(folder.absolute()))
     echo(f'{folder}: the project {name} is written. Next:')

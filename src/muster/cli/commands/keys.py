@@ -16,6 +16,7 @@ import click
 from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import ExitCode, FailedError, RefusedError
+from muster.core.types import ConfigurationError
 from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
@@ -34,6 +35,37 @@ def keys() -> None:
     If the team file names a key file (`keys: FILE`), robots accept only messages that are signed
     with one of its keys. They load a changed file within two seconds, without a restart.
     """
+
+
+@keys.command()
+@click.argument('team_name', metavar='TEAM')
+@json_option
+def setup(team_name: str, as_json: bool) -> None:
+    """Create the missing key files of the team file TEAM.
+
+    These are the files that `keys` and `operators` name, and the key of the equipment links. This
+    account becomes the first operator, with the role admin. No file that exists is changed.
+    """
+    from muster.client.identity import account
+    from muster.runtime.access.team_keys import account_key, create_missing
+    from muster.runtime.files.share import find_config
+    from muster.runtime.files.team_file import Team
+    from muster.runtime.files.yaml_file import read_yaml
+
+    team_file = find_config(team_name, 'teams')
+    team = read_yaml(team_file, Team)
+    if not team.keys:
+        raise ConfigurationError(
+            f'{team_file} names no keys: add the lines `keys: ./keys/team.keys` and '
+            '`operators: ./keys/operators.json`'
+        )
+    written = create_missing(team, team_file, account_key(account()))
+    if as_json:
+        print_json({'team': team.team, 'files': written})
+    elif written:
+        echo(f'wrote {", ".join(one.name for one in written)}: copy them to every member')
+    else:
+        echo(f'the key files of team {team.team} exist already')
 
 
 @keys.command()

@@ -106,15 +106,15 @@ def own_key_path() -> Path:
     return user_path(given or Path(click.get_app_dir('muster'), 'operator.key'))
 
 
-def own_key() -> SigningKey:
-    """Read this account's key.
+def own_key(path: Path | None = None) -> SigningKey:
+    """Read this account's key, or the one at `path`.
 
     Raises
     ------
     ConfigurationError
         if it is missing, damaged, of a newer format, or readable by others.
     """
-    path = own_key_path()
+    path = path or own_key_path()
     try:
         mode, content = stat.S_IMODE(path.stat().st_mode), read_limited(path)
     except OSError as error:

@@ -25,7 +25,8 @@ from muster.runtime.equipment_file import equipment_path, read_equipment
 from muster.runtime.files.robots.battery_traits import BY_ROBOT
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team
-from muster.runtime.processes.isolation import RANGE, TEAM_VARIABLE, simulation_environment
+from muster.runtime.processes.exposure import TRUSTED_VARIABLE, range_environment
+from muster.runtime.processes.isolation import TEAM_VARIABLE, simulation_environment
 from muster.runtime.simulators import PYBULLET
 
 if TYPE_CHECKING:
@@ -41,9 +42,6 @@ DASHBOARD_PORT = 6878
 
 BODIES = ('unitree_g1', 'booster_t1')
 """The robots for which muster has a body node."""
-
-DISCOVERY_RANGES = {'localhost': 'LOCALHOST', 'subnet': 'SUBNET'}
-"""ROS_AUTOMATIC_DISCOVERY_RANGE by a team's `network`."""
 
 
 @dataclass(frozen=True)
@@ -149,8 +147,8 @@ def process_specs(
     contacts : robots of a team at work, which those that are started join if they are no members.
     parameter_file : ROS parameters for the nodes of the robots.
     restart : policy for robots. The simulator is never restarted: the world would begin anew.
-    inherited : environment that the processes will inherit. A discovery range set there wins over
-        the team file's `network`, except in a simulation.
+    inherited : environment that the processes will inherit. `range_environment` says when a
+        discovery range set there counts.
     allows_network : a simulation may discover other computers. Any team that follows `/clock`
         counts as a simulation.
     dashboard_options : further arguments of `muster dashboard`.
@@ -421,8 +419,10 @@ def _environment(
         environment['ROS_DOMAIN_ID'] = str(domain_id)
     if is_simulated:
         environment |= simulation_environment(inherited, allows_network=allows_network)
-    elif RANGE not in inherited:
-        environment[RANGE] = DISCOVERY_RANGES[team.network]
+        if allows_network:
+            environment[TRUSTED_VARIABLE] = '1'
+    else:
+        environment |= range_environment(team, inherited)
     return environment
 
 

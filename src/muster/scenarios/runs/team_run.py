@@ -21,11 +21,12 @@ from muster.client.ros.observer import TeamObserver
 from muster.client.ros.ros_session import RosSession
 from muster.core.allocation.capabilities import shortfall, slots
 from muster.core.allocation.mission_profile import skill_of
-from muster.core.types import RobotId, TaskSpec
+from muster.core.types import ConfigurationError, RobotId, TaskSpec
 from muster.dashboard.recorder import Recorder
 from muster.dashboard.resources import ResourceObserver
 from muster.dashboard.server.port import is_listening
 from muster.invariants.record import PROCESS_EXITED, PROCESS_GIVEN_UP, PROCESS_STARTED
+from muster.runtime.access.team_keys import missing_keys
 from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.team_file import Team
 from muster.runtime.processes.fork_server import TEAM_MODULES, ForkServer
@@ -130,6 +131,8 @@ class TeamRun:
         plan = self.plan
         names = plan.team.member_names
         self._cleanup.callback(_remove_if_empty, plan.folder)
+        if missing := missing_keys(plan.team, plan.team_file):
+            raise ConfigurationError(missing)
         fork_server = plan.fork_server or self._cleanup.enter_context(ForkServer(TEAM_MODULES))
         self.live: LiveRun = self._cleanup.enter_context(
             LiveRuns(run_folder()).claim(
