@@ -92,11 +92,9 @@ def test_a_door_that_stays_shut_raises_an_alert_and_then_counts_as_an_obstacle()
 
 
 @pytest.mark.parametrize('has_controller', [None, False])
-def test_a_door_without_a_known_controller_is_passed(has_controller):
+def test_an_unreported_door_is_passed_only_if_it_opens_by_itself(has_controller):
     access = BuildingAccess(world(has_controller), Zones())
-    assert let(access, -1, 4).command == WALKS
-    access.heed(None, pose(0), 0.0)
-    assert bool(access.status.alert) == (has_controller is None)
+    assert (let(access, -1, 4).command == WALKS) == (has_controller is False)
 
 
 @pytest.mark.parametrize(

@@ -365,13 +365,15 @@ def test_a_frozen_range_sensor_counts_as_silent():
 
 
 @pytest.mark.parametrize('is_named', [False, True])
-def test_a_range_sensor_that_has_never_worked_stops_the_robot_only_if_it_is_named(is_named):
+def test_a_range_sensor_that_has_never_worked_stops_the_robot(is_named):
     robot = ranging([])
     del robot.drivers['scan']
     robot.senses.ranges.require(['scan'] * is_named)
     robot.senses.ranges.sensors['scan'].problem = 'no mount'
+    assert robot.stops(0)
+    assert [*robot.alerts] == ['sensor_failed']
+    robot.senses.forget()
     assert robot.stops(0) == is_named
-    assert [*robot.alerts] == ['sensor_failed' if is_named else 'sensor_ignored']
 
 
 def test_a_thing_that_has_left_the_view_stops_the_body_until_an_operator_says_otherwise():

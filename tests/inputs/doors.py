@@ -22,10 +22,10 @@ def is_open(now):
 
 def never_heard(tmp_path):
     Controlled(tmp_path, WORLD, GO, nothing).waits_before(*BEFORE, NEVER_HEARD)
-    for stated, has_alert in (({}, True), ({'has_controller': False}, False)):
-        site = Controlled(tmp_path, WORLD | {'doors': [GATE | stated]}, GO, nothing)
-        site.until(lambda site=site: site.is_done)
-        assert ('gate' in site.body.executor.building.alert) == has_alert
+    Controlled(tmp_path, WORLD | {'doors': [GATE]}, GO, nothing).waits_before(*BEFORE, NEVER_HEARD)
+    site = Controlled(tmp_path, WORLD | {'doors': [GATE | {'has_controller': False}]}, GO, nothing)
+    site.until(lambda: site.is_done)
+    assert not site.body.executor.building.alert
 
 
 def silent(tmp_path):

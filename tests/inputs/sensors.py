@@ -27,7 +27,9 @@ def never_heard(tmp_path):
         assert robot.stops(0) and robot.alerts['sensor_failed']
     with lone_robot() as robot:
         robot.drivers['scan'] = lambda: Scan()
-        assert robot.walked(3) > 1.4 and '/r1/scan' in robot.alerts['sensor_ignored']
+        assert robot.stops(0) and '/r1/scan' in robot.alerts['sensor_failed']
+        robot.drivers['scan'] = scan
+        assert robot.walks()
 
 
 def silent(tmp_path):

@@ -85,10 +85,10 @@ def test_the_safe_speed_is_read_from_the_ladder_file(tmp_path, safe, metres):
         assert ('safe_speed_factor' in robot.flaw) == (not metres)
 
 
-def test_a_scanner_in_an_unknown_frame_is_ignored_with_an_alert():
+def test_a_scanner_in_an_unknown_frame_stops_the_robot():
     with ros_robot() as robot:
         robot.drivers['scan'] = lambda: laser_scan(frame='laser')
-        assert robot.walked(3) > 1.4 and '/r1/scan' in robot.alerts['sensor_ignored']
+        assert robot.stops(0) and '/r1/scan' in robot.alerts['sensor_failed']
 
 
 @pytest.mark.parametrize('value', [None, math.nan, 0.0, -math.inf])

@@ -88,11 +88,8 @@ def test_sightings_are_subscribed_to_only_while_a_skill_looks():
                 assert sight.age_s == pytest.approx(0.3)
 
 
-def test_without_the_section_the_topic_is_read_only_as_a_named_sensor():
+def test_without_the_section_the_topic_is_read_as_neighbours():
     with ros_robot() as robot:
-        tell(robot, 'people', 3.0)
-        assert not robot.body.view(robot.now).neighbours
-        robot.body.require(['people'])
         tell(robot, 'people', 3.0)
         view = robot.body.view(robot.now)
         assert view.people is None and xs_of(view.neighbours) == [3.0]

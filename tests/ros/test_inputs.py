@@ -85,8 +85,6 @@ def test_the_drivers_of_all_releases_work_in_one_team(wire, robots, tmp_path):
             command = [sys.executable, driver, '--ros-args', '-r', f'__ns:=/{robot}']
             stack.callback(stack.enter_context(subprocess.Popen(command, env=variables)).kill)
             robots.start(robot)
-        scanner = wire.node.create_publisher(type(laser_scan()), '/r1/scan', qos.SENSORS)
-        wire.node.create_timer(0.2, lambda: scanner.publish(laser_scan(frame='laser')))
         wire.node.create_publisher(String, names.FIRE_ALARM, 1)
         wire.until(
             lambda: wire.team and sum(x.is_fit for x in wire.status.values()) == 3, 'a team'
@@ -95,8 +93,16 @@ def test_the_drivers_of_all_releases_work_in_one_team(wire, robots, tmp_path):
             spec = TaskSpec(kind='go_to', stops=[Stop(x=2.0 * number + 0.6, y=0.0)])
             assert wire.ask(TaskRequest(request_id=robot, spec=spec)).accepted
         wire.until(is_done, 'three walks')
+        wire.until(lambda: 'input_incompatible' in wire.warnings(), 'an alert')
+        scanner = wire.node.create_publisher(type(laser_scan()), '/r1/scan', qos.SENSORS)
+        wire.node.create_timer(0.2, lambda: scanner.publish(laser_scan(frame='laser')))
+        wire.node.create_publisher(String, '/r2/people', 1)
         wire.until(
-            lambda: {'sensor_ignored', 'input_incompatible'} <= {*wire.warnings()}, 'alerts'
+            lambda: (
+                '/r1/scan' in wire.status['r1'].unfit_reason
+                and '/r2/people' in wire.status['r2'].unfit_reason
+            ),
+            'the robots with unusable inputs to be unfit',
         )
     assert min(gaps) > 0.5
     assert names.FIRE_ALARM in wire.warnings()['input_incompatible']

@@ -396,6 +396,12 @@ async def get_up(call: Call) -> wire.BodyAnswer:
     return wire.BodyAnswer(await call.team.get_up(call.path['robot'], call.operator))
 
 
+@_of_body('/robots/{robot}/lift-limits')
+async def lift_limits(call: Call) -> wire.BodyAnswer:
+    """End the restrictions of a robot's silent sources. It needs no leader."""
+    return wire.BodyAnswer(await call.team.lift_limits(call.path['robot'], call.operator))
+
+
 # Help
 
 

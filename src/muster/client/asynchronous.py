@@ -591,6 +591,10 @@ class AsyncClient:
         """Have a fallen robot get up at once, by its maker's routine. It needs no leader."""
         return await self._transport.get_up(robot, account())
 
+    async def lift_limits(self, robot: RobotId) -> str:
+        """End the restrictions of a robot's silent sources on `limits`. It needs no leader."""
+        return await self._transport.lift_limits(robot, account())
+
     # Reading
 
     async def tasks(

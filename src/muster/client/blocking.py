@@ -197,6 +197,7 @@ class Client:
     estop = _blocking(AsyncClient.estop)
     release_estop = _blocking(AsyncClient.release_estop)
     locate = _blocking(AsyncClient.locate)
+    lift_limits = _blocking(AsyncClient.lift_limits)
     confirm_pose = _blocking(AsyncClient.confirm_pose)
     get_up = _blocking(AsyncClient.get_up)
     perform = _blocking(AsyncClient.perform)

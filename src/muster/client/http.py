@@ -323,6 +323,9 @@ class HttpTransport:
     async def get_up(self, robot: RobotId, by: str) -> str:
         return await self._operate(robot, 'get-up', {})
 
+    async def lift_limits(self, robot: RobotId, by: str) -> str:
+        return await self._operate(robot, 'lift-limits', {})
+
     async def _operate(self, robot: RobotId, action: str, fields: dict[str, Any]) -> str:
         """It is not repeated once a server may have acted: the robot may have moved since."""
         path, body = f'{_path_of_robot(robot)}/{action}', msgspec.json.encode(fields)

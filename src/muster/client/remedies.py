@@ -15,7 +15,7 @@ from muster.core.operations.table import OPERATIONS
 from muster.core.remedies import Remedy
 from muster.core.types import Request, RequestId, Response
 
-OF_BODY = ('get_up', 'locate', 'confirm_pose', 'release_estop')
+OF_BODY = ('get_up', 'locate', 'confirm_pose', 'lift_limits', 'release_estop')
 """The operations that go straight to a robot, and need no leader."""
 
 
@@ -51,6 +51,8 @@ async def _operate_body(team: Transport, remedy: Remedy, by: str) -> str:
     robot = str(given['robot'])
     if name == 'get_up':
         return await team.get_up(robot, by)
+    if name == 'lift_limits':
+        return await team.lift_limits(robot, by)
     if name == 'confirm_pose':
         return await team.locate(robot, None, None, by)
     if name == 'locate':

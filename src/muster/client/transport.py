@@ -244,6 +244,8 @@ class Transport(SiteSource, Protocol):
 
     async def get_up(self, robot: RobotId, by: str) -> str: ...
 
+    async def lift_limits(self, robot: RobotId, by: str) -> str: ...
+
     async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
         """Send one command, once. RefusedError unless this person may drive the robot now."""
 

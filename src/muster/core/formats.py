@@ -16,7 +16,7 @@ The formats and their migrations:
 - Site and result stores, version 1. A folder without `format.json` gets one when the robot starts.
 - All others have version 1: key files, the signer list, the webhooks file, recordings, event logs,
   the model store, YAML files, `located.json`, `stops.json`, learning records, campaign results,
-  backups and `generation.json`.
+  `limits.json`, backups and `generation.json`.
 """
 
 from __future__ import annotations
@@ -64,6 +64,7 @@ MODEL_STORE = Format('model store', 1)
 SITE_STORE = Format('site store', 1)
 RESULT_STORE = Format('result store', 1)
 LOCATED = Format('location file', 1)
+LIMITS = Format('limits file', 1)
 STOPS = Format('stops file', 1)
 CAMPAIGN = Format('campaign results', 1)
 BACKUP = Format('backup', 1)

@@ -14,7 +14,7 @@ class Remedy(msgspec.Struct, frozen=True):
     label: str
     """The text of its button, such as "I have carried g1_2 away"."""
     operation: str
-    """The name of a row in the table of operations; or `get_up`, `locate`, `confirm_pose` or
-    `release_estop`, which take a `robot`."""
+    """The name of a row in the table of operations; or `get_up`, `locate`, `confirm_pose`,
+    `lift_limits` or `release_estop`, which take a `robot`."""
     arguments: dict[str, str | bool] = {}
     """The fields of that row's request."""

@@ -53,8 +53,8 @@ from muster.runtime.routes import roadmap_of
 ALERT_S = 5.0
 """[s] of waiting for a door or a lift whose state is not known, after which operators are told."""
 REMEDY = (
-    'Check the controller, and that it uses the names of the world file. Robots pass a door that '
-    'has never been reported, unless it has `has_controller: true`; `false` ends this alert'
+    'Check the controller, and that it uses the names of the world file. Give a door that opens '
+    'by itself `has_controller: false`'
 )
 
 
@@ -275,12 +275,10 @@ class BuildingAccess:
                 continue
             if not self._is_open(door):
                 shut = door
-            elif door.has_controller is None and door.name not in self.status.is_door_open:
-                self._alerted.add((door.name, False))
         return frozenset(wanted), shut
 
     def _is_open(self, door: Doorway) -> bool:
-        return self.status.is_door_open.get(door.name, not door.has_controller)
+        return self.status.is_door_open.get(door.name, door.has_controller is False)
 
     def _lift_ahead(self, path: Sequence[Pose2D], zone: str) -> tuple[str, str, bool]:
         """The lift that it needs, at which level, and whether the body has to wait for it."""

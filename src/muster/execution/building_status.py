@@ -5,8 +5,8 @@
 
 A state is unknown for these causes.
 
-- Never heard: No controller has named it since the robot started. For a door, this needs
-  `has_controller: true`.
+- Never heard: No controller has named it since the robot started. A door with
+  `has_controller: false` opens by itself until then.
 - Silent: Its last state came more than 3 s ago.
 - Stale: Its stamp has not changed for 3 s, or a state that opens it is older than the one before.
   A stamp of zero is not checked. The controller's clock is compared only with itself, so a steady

@@ -19,6 +19,7 @@ CALLS: Mapping[str, list[Any]] = {
     'locate': [('robot', str), ('where', str | dict[str, Any]), ('yaw', float | None, None)],
     'confirm_pose': [('robot', str)],
     'get_up': [('robot', str)],
+    'lift_limits': [('robot', str)],
     'apply_site': [('world', str), ('renames', dict[str, str], {})],
     'roll_back_site': [('version', int, 0)],
     'submit': [('kind', str)],

@@ -311,6 +311,8 @@ class Navigator:
         """Plan again when a door or a lane has changed, or a lift has brought it to a level."""
         shut = frozenset(name.removeprefix(SHUT) for name in body.objects if name.startswith(SHUT))
         shut -= self._router.automatic_doors
+        if not body.recognises_loads and body.ranges is None:  # Nothing would show it a shut door.
+            shut |= self._router.shut_at_start
         if shut != self._router.shut:
             self._router = self._router.with_shut(shut)
         floor = self._router.floor_at(body.pose)

@@ -43,6 +43,10 @@ class Router:
     def __init__(self, world: World, shut: frozenset[str] = frozenset()) -> None:
         self._world, self._open_roadmap, self.zones, self.spots = routes_of(world)
         self.automatic_doors = frozenset(door.name for door in world.doors if door.automatic)
+        self.shut_at_start = frozenset(
+            door.name for door in world.doors if not (door.automatic or door.is_open)
+        )
+        """The manual doors that the world file does not state to be open."""
         self._shut_doors(shut)
 
     def _shut_doors(self, shut: frozenset[str]) -> None:

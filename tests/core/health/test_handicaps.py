@@ -19,10 +19,13 @@ def test_the_strictest_counts() -> None:
     assert handicaps.together(1.0, without='heat') == Handicap(0.5, reason='a smaller model walks')
 
 
-def test_a_source_takes_back_what_it_said_by_saying_so_or_by_silence() -> None:
+def test_a_source_takes_back_what_it_said_by_saying_so_and_not_by_silence() -> None:
     handicaps = Handicaps()
     handicaps.note('walk', Handicap(0.5), 0.0)
     handicaps.note('heat', Handicap(0.8), 0.0)
     handicaps.note('walk', Handicap(), 1.0)
     assert handicaps.together(SILENCE_S) == Handicap(0.8)
+    assert not handicaps.lift_silent(SILENCE_S)
+    assert handicaps.together(1e6) == Handicap(0.8)
+    assert handicaps.lift_silent(SILENCE_S + 0.1) == ['heat']
     assert handicaps.together(SILENCE_S + 0.1) == Handicap()

@@ -25,7 +25,9 @@ def operate_body(
         detail = _over_ros(robot, operation, timeout, stop, yaw)
     else:
         with connect(timeout) as team:
-            plain = team.get_up if operation == 'get_up' else team.confirm_pose
+            plain = {'get_up': team.get_up, 'lift_limits': team.lift_limits}.get(
+                operation, team.confirm_pose
+            )
             detail = plain(robot) if stop is None else team.locate(robot, stop, yaw)
     if as_json:
         print_json({'robot': robot, 'operation': operation, 'detail': detail})

@@ -183,6 +183,9 @@ class RosTransport(JobTransport[TeamLink]):
     async def get_up(self, robot: RobotId, by: str) -> str:
         return await self.run(lambda link: operate(link.session.node, robot, 'get_up', by))
 
+    async def lift_limits(self, robot: RobotId, by: str) -> str:
+        return await self.run(lambda link: operate(link.session.node, robot, 'lift_limits', by))
+
     async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
         return await self.run(lambda link: assistance.drive(link, robot, command, by))
 

@@ -151,11 +151,10 @@ MEMBER_ALERTS = {
         'Robots keep working',
     ),
     'building_unknown': AlertKind(
-        'The robot has waited 5 s for a door or a lift whose state is not known, or passes a '
-        'door that nobody has reported',
+        'The robot has waited 5 s for a door or a lift whose state is not known',
         "Check the controller of the door or lift, and that it uses the world file's names. "
-        'State [`has_controller`](docs/reference/doors-and-lifts.md#doors) for each automatic '
-        'door',
+        'Give a door that opens by itself '
+        '[`has_controller: false`](docs/reference/doors-and-lifts.md#doors)',
     ),
     'clock_differs': AlertKind(
         "The robot's wall clock differs from team time by more than 60 s",
@@ -298,11 +297,6 @@ MEMBER_ALERTS = {
         'A range sensor or a detector is silent, late or has no valid data, and the robot stands',
         'Check the sensor and its driver',
     ),
-    'sensor_ignored': AlertKind(
-        'A range sensor that the team file does not name has never been usable, and the robot '
-        'walks without it',
-        'Give its mount or mend its driver, and name it in `sensors`',
-    ),
     'setting_ignored': AlertKind(
         'No node takes a ROS parameter that resembles a safety setting, so the robot is unfit',
         'Correct the name or key as the alert says, and restart the robot',
@@ -313,6 +307,11 @@ MEMBER_ALERTS = {
         'leave it out',
         'Nothing at night. In the morning, switch on the robots that it names',
         level='info',
+    ),
+    'source_silent': AlertKind(
+        'A node that has restricted the robot on `limits` is silent, so its restriction stays',
+        'Restart the node; or make sure that the cause is gone, and run '
+        '`muster robot lift-limits ROBOT`',
     ),
     'site_file_unused': AlertKind(
         "The robot's own world file is none of the versions that the team keeps, and is not used",

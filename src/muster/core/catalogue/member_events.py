@@ -57,6 +57,12 @@ MEMBER_EVENTS = {
         'An operator had the fallen `subject` [get up](docs/reference/bodies.md#getting-up)',
         data='`by`',
     ),
+    'limits_lifted': EventKind(
+        'skills',
+        'An operator ended the restrictions that the silent sources in `detail` had put on '
+        '`subject`',
+        data='`by`',
+    ),
     'charging_began': EventKind(
         'robot',
         'The robot goes to charge, after `waited_s` in the queue',

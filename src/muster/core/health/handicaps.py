@@ -3,9 +3,9 @@
 
 """What several sources say keeps a body below its best, taken together.
 
-The strictest counts. A source has to repeat itself: one that has fallen silent, perhaps because
-its process ended, must not hold a robot back for ever. The silence of an expected source, such as
-a model that guards the body, lifts nothing.
+The strictest counts. A restriction lasts until its source lifts it, or until an operator lifts
+that of a silent source. The silence of an expected source, such as a model that guards the body,
+also imposes its safe speed.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 
 SILENCE_S = 3.0
-"""[s] after which a source no longer counts."""
+"""[s] after which a source counts as silent."""
 
 
 @dataclass(frozen=True)
@@ -28,6 +28,10 @@ class Handicap:
     reason: str = ''
     is_limping: bool = False
     """The robot finishes its current task and takes no other."""
+
+    @property
+    def restricts(self) -> bool:
+        return self.speed_factor < 1.0 or bool(self.lost_capabilities) or self.is_limping
 
 
 _NO_HANDICAP = Handicap()
@@ -54,6 +58,25 @@ class Handicaps:
                 found.append(Handicap(factor, last.lost_capabilities, f'{source} is silent'))
         return found
 
+    def unrepeated(self, now: float) -> dict[str, Handicap]:
+        """The restrictions of the other silent sources, by source."""
+        return {
+            source: one
+            for source, (said_at, one) in sorted(self._by_source.copy().items())
+            if one.restricts and now - said_at > SILENCE_S and source not in self._safe_factors
+        }
+
+    def lift_silent(self, now: float) -> list[str]:
+        """End the restrictions of all silent sources, and name those. Safe speeds stay."""
+        lifted = [
+            source
+            for source, (said_at, one) in sorted(self._by_source.items())
+            if one.restricts and now - said_at > SILENCE_S
+        ]
+        for source in lifted:
+            del self._by_source[source]
+        return lifted
+
     def note(self, source: str, handicap: Handicap, now: float) -> None:
         """A source has spoken, at this work time [s]."""
         self._by_source[source] = now, handicap
@@ -64,10 +87,8 @@ class Handicaps:
         without = (without,) if isinstance(without, str) else without
         present = [
             one
-            for source, (said_at, one) in tuple(self._by_source.items())
-            if source not in without
-            and now - said_at <= SILENCE_S
-            and (one.speed_factor < 1.0 or one.lost_capabilities or one.is_limping)
+            for source, (_, one) in tuple(self._by_source.items())
+            if source not in without and one.restricts
         ]
         present += self.silent(now, without)
         if not present:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.types import MusterError, Pose2D, RobotId
@@ -55,6 +56,17 @@ def allow_get_up(robot: RobotId, is_stopped: bool, has_fallen: bool, by: str) ->
     if not has_fallen:
         raise CommandRefusedError('it has not fallen')
     return Report('robot_told_to_get_up', subject=robot, data={'by': by})
+
+
+def lifted(robot: RobotId, sources: Sequence[str], by: str) -> tuple[Report, str]:
+    """The event and the answer of a robot whose silent sources an operator has overruled."""
+    if not sources:
+        raise CommandRefusedError(
+            'no silent source restricts it; one that still publishes must lift its own restriction'
+        )
+    names = ', '.join(source or 'a node without a name' for source in sources)
+    report = Report('limits_lifted', subject=robot, detail=names, data={'by': by})
+    return report, f'is no longer restricted by {names}'
 
 
 def allow_driving(dead_man: DeadMan | None, person: str) -> DeadMan:

@@ -11,15 +11,16 @@ from collections.abc import Iterable
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.core.types import RobotId
-from muster.execution.senses.senses import Senses
+from muster.execution.senses.senses import DETECTORS, Senses
 
 PATIENCE_S, STARTS_S = 2.0, 10.0
 """[s] that a problem lasts before its alert, and that drivers and models get to start."""
 REMEDIES = {
     'input_incompatible': '{}: it is not heard until that is changed',
-    'sensor_ignored': 'the robot walks without this sensor: {}',
     'sensor_failed': 'the robot stands: {}',
     'model_silent': '{}, so the robot keeps to its safe speed: restart its inference node',
+    'source_silent': '{}: restart it, or make sure that the cause is gone and run '
+    '`muster robot lift-limits` with the name of the robot',
     'camera_failed': '{}',
     'input_unstamped': '{}, so a delay of its detections may go unnoticed: stamp each message '
     "with the time of its picture, by the robot's clock",
@@ -29,7 +30,7 @@ REMEDIES = {
     'person_unseen': 'it waits for somebody at {}, and cannot see that place: make sure that '
     'nobody is there, and run `muster locate --confirm` with its name',
 }
-NEED_TIME_TO_START = ('sensor_failed', 'model_silent', 'camera_failed')
+NEED_TIME_TO_START = ('sensor_failed', 'model_silent', 'source_silent', 'camera_failed')
 
 
 class InputAlerts:
@@ -42,7 +43,12 @@ class InputAlerts:
         self._told: dict[str, str] = {}
         taken_away = Remedy('I have taken the obstacle away', 'confirm_pose', {'robot': robot})
         nobody = Remedy('Nobody is there', 'confirm_pose', {'robot': robot})
-        self._remedies = {'obstacle_hidden': (taken_away,), 'person_unseen': (nobody,)}
+        lift = Remedy('The cause is gone: lift the restriction', 'lift_limits', {'robot': robot})
+        self._remedies = {
+            'obstacle_hidden': (taken_away,),
+            'person_unseen': (nobody,),
+            'source_silent': (lift,),
+        }
 
     def check(self, waits_unseeing: bool, of_driver: Iterable[tuple[str, str]] = ()) -> list[Warn]:
         """Return the alerts that begin, change or end, and renew the speed limit for old
@@ -55,7 +61,7 @@ class InputAlerts:
         """
         senses, now = self._senses, self._senses.setup.work_time()
         self._started_at = min(self._started_at, now)
-        senses.note('detectors', senses.detections.handicap())
+        senses.note(DETECTORS, senses.detections.handicap())
         found: dict[str, list[str]] = {}
         is_starting = now - self._started_at <= STARTS_S
         for code, problem in (*self._problems(waits_unseeing, now), *of_driver):
@@ -77,11 +83,13 @@ class InputAlerts:
     def _problems(self, waits_unseeing: bool, now: float) -> Iterable[tuple[str, str]]:
         senses = self._senses
         ranges, battery, at = senses.ranges, senses.battery, senses.odometry.pose
-        if ranges is not None:
-            yield 'sensor_ignored', ranges.ignored
         yield 'sensor_failed', (ranges.problem if ranges else '') or senses.detections.outage
         for one in senses.handicaps.silent(now):
             yield 'model_silent', one.reason
+        for source, one in senses.handicaps.unrepeated(now).items():
+            name, why = source or 'a node without a name', one.reason and f' ({one.reason})'
+            if source in senses.stated_limits:
+                yield 'source_silent', f'{name} is silent, and its restriction stays{why}'
         for doubt in senses.detections.doubts():
             yield 'input_unstamped', doubt
         if battery.was_known and not battery.is_known(senses.setup.time()):

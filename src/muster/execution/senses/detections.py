@@ -41,7 +41,7 @@ from muster.execution.senses.inputs import (
 )
 from muster.execution.senses.limited_source import LimitedSource, sector
 from muster.execution.senses.odometry import OdometryTrack
-from muster.execution.senses.senders import Senders
+from muster.execution.senses.senders import Sender, Senders
 from muster.execution.senses.walkers import Walkers
 from muster.execution.skills import CAMERA, SensedPeople, Sight
 
@@ -161,6 +161,8 @@ class Detections:
                 source.forget()
         for senders in self._senders.values():
             senders.forget(self._setup.time())
+        for watch in self.watches.values():
+            watch.invalid_since = math.inf
 
     def expect_people(self, tells_people: bool, keeps_separation: bool) -> None:
         """Set whether people are told from other neighbours, anew for each version of the site.
@@ -207,9 +209,7 @@ class Detections:
         news = content or seen, now, stamp_s, self._odometry.clocks(now), sent_s
         watch.hear(*news)
         if sender:
-            if source not in self._senders:
-                self._senders = self._senders | {source: Senders()}
-            driver = self._senders[source].heard(sender, now, watch.is_expected)
+            driver = self._sender(source, sender)
             watch = driver.watch
             watch.hear(*news)
         if is_relative:
@@ -220,6 +220,13 @@ class Detections:
         self._bodies[source] = seen
         if source == PEOPLE and self._around.people.view_deg < 360.0:
             self._remember(seen, watch.age_s)
+
+    def _sender(self, source: str, name: str) -> Sender:
+        """The driver on a topic that has just sent a message."""
+        if source not in self._senders:
+            self._senders = self._senders | {source: Senders()}
+        is_expected = self.watches[source].is_expected
+        return self._senders[source].heard(name, self._setup.time(), is_expected)
 
     def _remember(self, seen: Sequence[Pose2D], age_s: float) -> None:
         """Follow the people on the path for a driver that does not see all round."""
@@ -263,9 +270,16 @@ class Detections:
             name
         ] = ()  # It was heard. Where its people are depends on where the robot is.
 
-    def hear_invalid(self, source: str, usable: Sequence[Pose2D], is_relative: bool) -> None:
+    def hear_invalid(
+        self, source: str, usable: Sequence[Pose2D], is_relative: bool, sender: str = ''
+    ) -> None:
         """Take a reading with a body that cannot be placed, which counts as silence. For people,
         the last valid reading stays in use, with its age."""
+        now, watch = self._setup.time(), self.watches[source]
+        watch.invalid_since = min(watch.invalid_since, now)
+        if sender:  # The valid messages of another driver must not hide it.
+            watch = self._sender(source, sender).watch
+            watch.invalid_since = min(watch.invalid_since, now)
         if source == NEIGHBOURS:
             age_s, self.neighbours_at = self.watches[source].age_s, -math.inf
             placed = (self.from_base(one, age_s) if is_relative else one for one in usable)

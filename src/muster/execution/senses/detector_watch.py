@@ -22,7 +22,8 @@ A late message on `sightings` counts only if the robot has not moved since. Skil
 `Sight.age_s`.
 
 muster watches an unnamed detector only once it has published empty results at 2 Hz for 2 s. Until
-then, muster assumes that it publishes only on change, and its last message stays valid.
+then, muster assumes that it publishes only on change, and its last message stays valid. After
+a message that cannot be used, it has failed until it sends a valid one.
 """
 
 from __future__ import annotations
@@ -56,6 +57,8 @@ class DetectorWatch:
         self.age = StampAge()
         self.age_s = 0.0
         """[s] of the newest message when it arrived."""
+        self.invalid_since = math.inf
+        """When the first of the unusable messages since the last valid one came."""
         self._late_since = math.inf
         self._stamps = Stamps()
         self._heard_at, self._empty_since = -math.inf, math.inf
@@ -79,6 +82,7 @@ class DetectorWatch:
             else:
                 self._grows_since, self._growths = math.inf, 0
             self.age_s = age_s
+        self.invalid_since = math.inf
         since = now if now - self._heard_at > PERIOD_S else min(self._empty_since, now)
         self._heard_at, self._empty_since = now, math.inf if reading else since
         self.is_expected |= self.is_required or now - self._empty_since >= REPEATS_S
@@ -100,7 +104,7 @@ class DetectorWatch:
 
     def silent_s(self, now: float) -> float:
         """[s] since its last valid message; 0 if it need not publish."""
-        return now - self._heard_at if self.is_expected else 0.0
+        return now - self._heard_at if self.is_expected else max(now - self.invalid_since, 0.0)
 
     def failed_s(self, now: float, timeout_s: float) -> float:
         """[s] for which it has been silent or late beyond a timeout; not positive if it works."""

@@ -13,7 +13,7 @@ from muster.core.health.stamp_age import StampAge
 ODOMETRY, BATTERY, IS_HOLDING = 'odom', 'battery', 'is_holding'
 NEIGHBOURS, PEOPLE, OBJECTS, SIGHTINGS = 'neighbours', 'people', 'objects', 'sightings'
 IS_FALLEN, IS_SITTING, LEVEL = 'is_fallen', 'is_sitting', 'level'
-SCAN, POINTS = 'scan', 'points'
+SCAN, POINTS, BODY_LIMITS = 'scan', 'points', 'limits'
 """Each input has the name of its topic, as in a team file's `sensors`."""
 INFERENCE = 'inference/'
 """How the source of a ladder's limits begins. The name of the ladder follows."""

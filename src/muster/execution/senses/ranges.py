@@ -3,8 +3,8 @@
 
 """Turns a robot's laser scans and point clouds into the points that its body must stop before.
 
-A sensor counts from its first usable reading on, or from the start if it is required. When it then
-falls silent or has no valid data, the robot is unfit.
+A sensor counts from its first reading on, usable or not, or from the start if it is required. When
+it then falls silent or has no valid data, the robot is unfit.
 """
 
 from __future__ import annotations
@@ -104,15 +104,11 @@ class RangeInputs:
     def problem(self) -> str:
         """Why the robot cannot rely on its sensors; empty if it can. Any thread."""
         for one in self.sensors.values():
-            if one.is_used and self._setup.time() - one.heard_at > self._setup.timeout_s():
+            is_known = one.is_used or one.problem
+            if is_known and self._setup.time() - one.heard_at > self._setup.timeout_s():
                 how = 'late' if one.is_late else 'silent'
                 return one.problem or f'{one.topic} is {how}: check the sensor and its driver'
         return ''
-
-    @property
-    def ignored(self) -> str:
-        """What is wrong with sensors that are not required, and have never been usable."""
-        return '; '.join(x.problem for x in self.sensors.values() if x.problem and not x.is_used)
 
     def require(self, names: Collection[str]) -> None:
         for name, sensor in self.sensors.items():
@@ -128,8 +124,9 @@ class RangeInputs:
         )
 
     def forget(self) -> None:
-        """Drop the obstacles that are out of view."""
+        """Drop the obstacles that are out of view, and the sensors that have never been usable."""
         for one in self.sensors.values():
+            one.problem = one.problem if one.is_used else ''
             one.memory.forget(self._odometry.pose)
 
     def ranges(self) -> Ranges | None:

@@ -29,8 +29,8 @@ AT_M, AT_RAD = 0.3, 0.3
 """Within which a localiser has taken a pose that it was given."""
 PICTURE_S = 0.5
 """[s] age up to which a skill gets a picture."""
-HEALTH = 'health'
-"""The source of the handicap that the robot's fault tree imposes."""
+HEALTH, DETECTORS = 'health', 'detectors'
+"""The sources of the handicaps that the robot's fault tree and its old detections impose."""
 
 
 class Senses:
@@ -60,6 +60,8 @@ class Senses:
         """None on a robot that cannot have range sensors."""
         self.battery = BatteryGauge()
         self.handicaps = Handicaps()
+        self.stated_limits: dict[str, Handicap] = {}
+        """The restrictions of other nodes, which a driver keeps for the robot's next process."""
         self.is_localising = False
         """It has changed level, and is not localised there yet."""
         self.lost = ''
@@ -68,6 +70,8 @@ class Senses:
         """What the driver itself knows to keep the body from working."""
         self.setting_problem = ''
         """Why the robot cannot work with its files."""
+        self.unheard_input = ''
+        """Why a publisher of obstacles, people or limits cannot be heard."""
         self.output_problem = ''
         """Why no driver hears the robot's commands."""
         self.obstacles: tuple[Pose2D, ...] = ()
@@ -181,9 +185,26 @@ class Senses:
         speed = min(max(speed_factor, 0.0), 1.0)
         if math.isnan(speed_factor):
             speed, reason = 0.0, f'the speed_factor of {source!r} is not a number'
-        if source.startswith(INFERENCE):  # Its silence must not lift a limit, even if undeclared.
+        source = f'node {source}' if source in (HEALTH, DETECTORS) else source
+        handicap = Handicap(speed, frozenset(lost), reason)
+        if source.startswith(INFERENCE):  # Its silence is that of a model, even if undeclared.
             self.handicaps.expect(source, 1.0)
-        self.note(source, Handicap(speed, frozenset(lost), reason))
+        elif handicap.restricts:
+            self.stated_limits[source] = handicap
+        else:
+            self.stated_limits.pop(source, None)
+        self.note(source, handicap)
+
+    def restore_limits(self, stated: Mapping[str, Handicap]) -> None:
+        """Take the `stated_limits` of the robot's last process."""
+        for source, one in stated.items():
+            self.hear_limits(source, one.speed_factor, one.lost_capabilities, one.reason)
+
+    def lift_limits(self) -> list[str]:
+        """End the restrictions of silent sources for an operator, and name those sources."""
+        lifted = self.handicaps.lift_silent(self.setup.work_time())
+        self.stated_limits = {k: x for k, x in self.stated_limits.items() if k not in lifted}
+        return lifted
 
     def hear_level(self, level: str) -> None:
         """A level that the world lacks makes the robot unfit."""
@@ -204,7 +225,7 @@ class Senses:
             self.ranges.forget()
 
     def note(self, source: str, handicap: Handicap) -> None:
-        """Take what a source says keeps the body below its best. It has to repeat that."""
+        """Take what a source says keeps the body below its best."""
         now = self.setup.work_time()
         self.handicaps.note(source, handicap, now)
         if handicap.speed_factor and source in self._allowed_at:
@@ -291,7 +312,7 @@ class Senses:
 
     @property
     def _range_problem(self) -> str:
-        return self.ranges.problem if self.ranges is not None else ''
+        return self.unheard_input or (self.ranges.problem if self.ranges is not None else '')
 
     def _posture_problem(self) -> str:
         if self._unknown_level:

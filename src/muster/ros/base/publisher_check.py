@@ -52,6 +52,10 @@ class PublisherCheck:
             self._known[name] = count, problem
         return [problem for _, problem in self._known.values() if problem]
 
+    def problems_on(self, names: Collection[str]) -> list[str]:
+        """Those of the last `problems` that are about these topics."""
+        return [x for name, (_, x) in self._known.items() if x and name in names]
+
     def _read(self, topic: str, subscriptions: list[Any]) -> str:
         first, problem = subscriptions[0], ''
         for publisher in self._node.get_publishers_info_by_topic(topic):

@@ -54,9 +54,9 @@ class DetectorTopics(Detections):
         self._levels, self._guard = levels, guard
         self._looking: Subscription | None = None
         self._sightings: Publisher | None = None
-        self._people_input: Subscription | None = None
         self._readings: Subscription | None = None
         self._subscribe_bodies(names.NEIGHBOURS)
+        self._subscribe_bodies(names.PEOPLE)
         self._subscribe(SensedObjects, names.OBJECTS, self._on_objects)
 
     def _subscribe(self, kind: type, topic: str, hear: Callable[[Any, float], None]) -> Any:
@@ -66,11 +66,6 @@ class DetectorTopics(Detections):
     def _subscribe_bodies(self, topic: str) -> Any:
         callback = with_sender(self._guard(partial(self._on_bodies, topic)))
         return self._node.create_subscription(PoseArray, topic, callback, qos.SENSORS)
-
-    def require(self, inputs: Collection[str]) -> None:
-        super().require(inputs)
-        if names.PEOPLE in inputs:
-            self._listen_for_people()
 
     def expect_camera(
         self, max_age_s: float, has_neighbours: bool, has_sightings: bool, source: str = ''
@@ -87,16 +82,6 @@ class DetectorTopics(Detections):
 
     def _on_reading(self, message: ReadingMessage, sent_s: float) -> None:
         self.hear_camera(reading_from_msg(message), seconds(message.stamp), sent_s)
-
-    def expect_people(self, tells_people: bool, keeps_separation: bool) -> None:
-        super().expect_people(tells_people, keeps_separation)
-        if tells_people:
-            self._listen_for_people()
-
-    def _listen_for_people(self) -> None:
-        """A team whose files do not ask for people may use a topic of that name otherwise."""
-        if self._people_input is None:
-            self._people_input = self._subscribe_bodies(names.PEOPLE)
 
     def look(self, looks: bool) -> None:
         super().look(looks)

@@ -24,6 +24,8 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.yaml_file import read_yaml
 
 STATES = (names.IS_FALLEN, names.IS_HOLDING, names.IS_SITTING, names.LEVEL, names.POSE_ESTIMATE)
+PROTECTIVE = (names.SCAN, names.POINTS, names.PEOPLE, names.NEIGHBOURS, names.LIMITS)
+"""A robot stands while it cannot hear a publisher of one of these."""
 
 
 class InputWatch:
@@ -79,6 +81,9 @@ class InputWatch:
             *(('input_incompatible', x) for one in self.publishers for x in one.problems()),
             *(('camera_failed', x) for x in self._of_ladders('camera_problem')),
             *(('input_unstamped', x) for x in self._of_ladders('stamp_problem')),
+        )
+        self._body.unheard_input = '; '.join(
+            problem for one in self.publishers for problem in one.problems_on(PROTECTIVE)
         )
         for alert in self._alerts.check(waits_unseeing, found):
             self._warn(alert)

@@ -206,6 +206,10 @@ class OperationServer:
             return self._locate(pose, by)
         if request.operation == 'get_up':
             return self._get_up(by)
+        if request.operation == 'lift_limits':
+            report, answer = rules.lifted(self._robot, self._body.lift_limits(), by)
+            self._event_log.tell(report)
+            return _Operation(lambda: answer)
         if request.operation != 'confirm':
             raise CommandRefusedError(f'it knows no operation {request.operation[:32]!r}')
         locating.allow_confirming(self._body)

@@ -57,6 +57,7 @@ from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
+from muster.runtime.limits_file import LimitsFile
 from muster.runtime.stop_file import StopFile
 
 PARAMETERS = parameters.BY_NODE[names.SKILLS_NODE]
@@ -143,6 +144,9 @@ class SkillsNode(PollingNode):
             fix_file,
             lambda: number(self, parameters.SENSING_TIMEOUT),
         )
+        self._limits_file = LimitsFile(fix_file.parent) if fix_file is not None else None
+        if self._limits_file is not None:
+            self._body.restore_limits(self._limits_file.load())
         self._sensors = RangeSensors(
             self,
             self._body,
@@ -259,6 +263,12 @@ class SkillsNode(PollingNode):
     def _look(self) -> None:
         self._health.look(lambda: self.report().unfit_reason)
         self._inputs.look(self._host is not None and self._host.executor.waits_unseeing)
+        try:
+            if self._limits_file is not None:
+                self._limits_file.save(self._body.stated_limits)
+        except OSError as error:
+            text = f'{error}: a restart would lift the restrictions of silent sources'
+            self.get_logger().warning(text, throttle_duration_sec=60.0)
 
     def _why_stop_is_unsure(self) -> str:
         rival = self._host.drive.rival if self._host is not None else ''

@@ -248,6 +248,7 @@ INPUTS = (
     'is_sitting',
     'level',
     'camera',
+    'limits',
 )
 """The inputs of a body that can fail in virtual time; the first is the usual one."""
 INPUT_KINDS = (

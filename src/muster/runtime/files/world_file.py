@@ -188,8 +188,8 @@ class Door(Strict):
     automatic: bool = False
     """It opens when a robot asks for that, so it closes no lane."""
     has_controller: bool | None = None
-    """If so, an automatic door counts as shut until it is reported. Otherwise it is taken to open
-    by itself until then, with an alert if this is not stated."""
+    """`false` states that an automatic door opens by itself. Any other counts as shut until it is
+    reported open."""
 
     @model_serializer(mode='wrap')
     def _without_unstated(self, serialize: SerializerFunctionWrapHandler) -> Any:

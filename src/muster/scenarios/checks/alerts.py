@@ -43,6 +43,7 @@ ABOUT_THE_SUBJECT = {
     'pose_doubted': (Fact.DISPLACED,),
     'drifted': (Fact.STOPPED,),
     'sensor_failed': (Fact.INPUT_FAILED,),
+    'source_silent': (Fact.INPUT_FAILED,),
     'input_unstamped': (Fact.INPUT_FAILED,),
     'battery_unknown': (Fact.INPUT_FAILED,),
     'member_unheard': (Fact.SILENT, Fact.CUT_OFF),

@@ -316,6 +316,13 @@ failing sightings:
   events:  # Either robot may get that work.
     - {at: 0.5, failure: {any: [input_silent, input_frozen]}, sensor: sightings, robot: robot_1, duration_s: 60}
     - {at: 0.5, failure: {any: [input_late, input_other_clock]}, sensor: sightings, robot: robot_2, duration_s: 60}
+silent source:  # The body's monitor falls silent while it reports a lost camera.
+  is_drawn_apart: true
+  share: 0.05
+  shows: ['readings spoilt: limits']
+  events:
+    - {at: 2, failure: camera_blackout, robot: robot_1, duration_s: 4}
+    - {at: 4, failure: input_silent, sensor: limits, robot: robot_1, duration_s: {any: [6, 15, 40]}}
 failing scanner:
   is_drawn_apart: true
   share: 0.05

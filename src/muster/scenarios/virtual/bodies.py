@@ -156,6 +156,18 @@ def get_up(link: VirtualLink, robot: RobotId, by: str) -> Job[str]:
     return _command(link, robot, act)
 
 
+def lift_limits(link: VirtualLink, robot: RobotId, by: str) -> Job[str]:
+    """End the restrictions of a robot's silent sources."""
+
+    def act(body: KinematicBody, executor: SkillExecutor) -> str:
+        assert body.controller is not None
+        report, answer = rules.lifted(robot, body.controller.senses.lift_limits(), by)
+        link.publish(robot, report)
+        return f'{robot} {answer}'
+
+    return _command(link, robot, act)
+
+
 def drive(link: VirtualLink, robot: RobotId, command: DriveCommand, by: str) -> Job[DriveState]:
     """Hand one command to the robot's dead-man control."""
 

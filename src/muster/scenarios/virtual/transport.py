@@ -112,6 +112,9 @@ class VirtualTransport(JobTransport[VirtualLink]):
     async def get_up(self, robot: RobotId, by: str) -> str:
         return await self.run(lambda link: bodies.get_up(link, robot, by))
 
+    async def lift_limits(self, robot: RobotId, by: str) -> str:
+        return await self.run(lambda link: bodies.lift_limits(link, robot, by))
+
     async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
         return await self.run(lambda link: bodies.drive(link, robot, command, by))
 

@@ -31,6 +31,7 @@ from muster.core.coordinator.base.effects import (
 )
 from muster.core.coordinator.base.events import Event, FloorRequested, SkillEnded, SkillProgressed
 from muster.core.coordinator.execution.unloading import LET_GO
+from muster.core.health.handicaps import Handicap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskId, TaskSpec
 from muster.execution.authority import Authority
@@ -40,7 +41,7 @@ from muster.execution.executor import IDLE, NotHereError, SkillExecutor, refusal
 from muster.execution.results import MOST_FILES
 from muster.execution.senses.alerts import InputAlerts
 from muster.execution.senses.battery import BatteryReading
-from muster.execution.senses.inputs import BATTERY, IS_FALLEN, LEVEL, ODOMETRY, Setup
+from muster.execution.senses.inputs import BATTERY, BODY_LIMITS, IS_FALLEN, LEVEL, ODOMETRY, Setup
 from muster.execution.senses.locator import Fix, Locator
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import SkillFactory, SkillStep, Trouble, Twist2D
@@ -106,11 +107,13 @@ class ExecutorBody(SimulatedBody):
         """Both are None while the process is dead."""
         self._odometry, self._gauge = Input[tuple[Pose2D, Twist2D]](), Input[float]()
         self._fallen, self._level = Input[bool](), Input[str]()
+        self._limits = Input[tuple[str, ...]]()
         self.inputs: dict[str, Input[Any]] = {
             ODOMETRY: self._odometry,
             BATTERY: self._gauge,
             IS_FALLEN: self._fallen,
             LEVEL: self._level,
+            BODY_LIMITS: self._limits,
         }
         """By name, for faults to be added to."""
         self.last = IDLE
@@ -128,7 +131,7 @@ class ExecutorBody(SimulatedBody):
         self._variance = 0.0
         """[m^2] that the odometry states."""
         self._last_read = -math.inf, pose
-        self._has_lost_capabilities = False
+        self._saved_limits: Mapping[str, Handicap] = {}
         self._config = config
         self._is_slowed = config.poll_scale > 1.0
         self._setting = setting
@@ -261,6 +264,7 @@ class ExecutorBody(SimulatedBody):
         self._senses, self.started_at = self._new_senses(), self._agenda.now
         self._alerts = InputAlerts(self.robot, self._senses)
         self._senses.locator = Locator(self._senses.setup.time, self._saved_fix)
+        self._senses.restore_limits(self._saved_limits)
         self._senses.follow_site(self._terrain.world)
         self.controller = BodyController(self.robot, self.executor, self._senses, SETTINGS)
         self.controller.open()
@@ -273,6 +277,7 @@ class ExecutorBody(SimulatedBody):
         super().process_died()
         if self.controller is not None:
             self._saved_fix = self._senses.locator.fix
+            self._saved_limits = self._senses.stated_limits
         self.controller = self.executor = self.work = self._ending = None
         self._authority = Authority()
         self._terrain.building.lose(self.robot)
@@ -333,9 +338,11 @@ class ExecutorBody(SimulatedBody):
             self._last_read = now, self.pose
             self._odometry.send(self._hear_odometry, self._motion(), now, now)
             self._gauge.send(self._hear_battery, self.battery.reading, now, now)
-        if self.lost_capabilities or self._has_lost_capabilities:
-            self._has_lost_capabilities = bool(self.lost_capabilities)
-            senses.hear_limits('body', 1.0, self.lost_capabilities)
+        if self.lost_capabilities or senses.stated_limits or self._limits.faults:
+            self._limits.send(self._hear_limits, tuple(self.lost_capabilities), now, now)
+
+    def _hear_limits(self, lost: tuple[str, ...], stamp_s: float) -> None:
+        self._senses.hear_limits('body', 1.0, lost)
 
     def _hear_odometry(self, motion: tuple[Pose2D, Twist2D], stamp_s: float) -> None:
         self._senses.hear_odometry(motion[1], stamp_s, motion[0], self._variance)

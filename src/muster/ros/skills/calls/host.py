@@ -42,6 +42,8 @@ PERIOD_S = 0.05
 RESTART_S = 2.0
 """[s] between starts of the watchdog."""
 SOURCE = 'ros_skills'
+LIMITS_S = 1.0
+"""[s] between repetitions that nothing is wrong. Only those end a restriction."""
 
 
 def call_mappings(
@@ -92,7 +94,7 @@ class CallHost:
         self._inputs: dict[str, VelocityInput] = {}
         self._call: Call | None = None
         self._is_exclusive = False
-        self._reason = ''
+        self._reason, self._limits_due = '', 0.0
         self._limits = node.create_publisher(BodyLimits, names.LIMITS, qos.SENSORS)
         if 'go_to' not in installed:
             raise ConfigurationError('the skill go_to is not installed; reinstall muster')
@@ -157,7 +159,8 @@ class CallHost:
             one.connect()
         self._feed_watchdog()
         reason = self._cancel_leftovers() or self._overdue()
-        if reason or self._reason:
+        if reason or self._reason or steady_now() >= self._limits_due:
+            self._limits_due = steady_now() + LIMITS_S
             limits = BodyLimits(source=SOURCE, speed_factor=float(not reason), reason=reason)
             qos.try_publish(self._limits, limits)
         if reason and reason != self._reason:

@@ -14,6 +14,7 @@ const WARNINGS = {
   clear_floor: ({ robot }) => `Others will walk where ${robot} was. Do this only if its body has been taken away.`,
   get_up: ({ robot }) => `${robot} moves at once, by its maker's routine. See that nobody is near it.`,
   confirm_pose: ({ robot }) => `${robot} must really stand where the map shows it. ${MAY_MOVE}`,
+  lift_limits: ({ robot }) => `Whatever made the silent node restrict ${robot} must be gone. ${MAY_MOVE}`,
   help_take: ({ robot }) => `Only you can then answer or drive ${robot}, under Help.`,
   help_give_up: ({ robot }) => `${robot} gives its task up. ${MAY_MOVE}`,
   take_back: () => 'Robots that are at it stop and hold, and do not get it again.',
