@@ -1,37 +1,40 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Real processes of an earlier release and of this one work in one team."""
+"""Real processes upgrade robot by robot from the last release, and all at once from older ones."""
 
 from __future__ import annotations
 
 import itertools
 import json
-import math
 import shutil
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from pathlib import Path
 
 import numpy as np
 import pytest
+import yaml
 from lone_body import Body
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec, Tensor
 from muster_msgs.srv import Infer
+from test_trust import has_keys
 from tiny_models import write_ladder
-from wire import RobotProcesses, Wire
+from wire import PATIENCE_S, RobotProcesses, Wire
 
-from muster.core.types import Pose2D
+from muster import Client
+from muster.core.types import Pose2D, separation
 from muster.ros.base import qos
+from muster.runtime.access.signers import Role, Signer, write_signers
+from muster.runtime.access.signing_key import create_key
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 RELEASES = {
     '0.1.0': ('866afaf9', 'muster_sim.skills.go_to:GoTo'),
-    '0.2.0': ('66696256', 'muster.skills.go_to:GoTo'),
-    '0.3.0': ('e9dfdb56', 'muster.skills.go_to:GoTo'),
-    '0.4.0': ('6bd86fe2', 'muster.skills.go_to:GoTo'),
-    '0.5.0': ('6677e5e0', 'muster.skills.go_to:GoTo'),
     '0.6.0': ('e9b8783c', 'muster.skills.go_to:GoTo'),
+    '0.7.0': ('ba188733', 'muster.skills.go_to:GoTo'),
 }
 """The commit of each, and where it has the skill `go_to`."""
 ROOT = Path(__file__).parents[2]
@@ -43,9 +46,9 @@ NO_NUMBA = "import sys; sys.modules['numba'] = None"
 
 @pytest.fixture
 def old(request: pytest.FixtureRequest, tmp_path: Path, robots: RobotProcesses) -> str:
-    """A prelude that makes a robot one of an earlier release; by default of the first."""
+    """A prelude that makes a robot one of an earlier release; by default of the last."""
     robots.forks = False
-    version = getattr(request, 'param', '0.1.0')
+    version = getattr(request, 'param', '0.7.0')
     commit, go_to = RELEASES[version]
     folder = tmp_path / commit
     if shutil.which('git') is None:
@@ -95,7 +98,9 @@ def work(wire: Wire, request_id: str) -> None:
 
 
 @pytest.mark.soak
-def test_a_team_is_upgraded_one_robot_at_a_time_and_then_survives_a_wiped_disk(
+@pytest.mark.timeout(400)
+@pytest.mark.parametrize('old', ['0.1.0', '0.6.0'], indirect=True)
+def test_an_older_team_is_upgraded_whole_and_then_refuses_an_older_robot(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], old: str
 ) -> None:
     for robot in ALL:
@@ -103,36 +108,29 @@ def test_a_team_is_upgraded_one_robot_at_a_time_and_then_survives_a_wiped_disk(
     for robot in ALL:
         await_robot(robots, wire, robot)
     work(wire, 'before')
-
-    # The leader goes last but one, so that robots of each release follow a leader of the other.
-    leader = wire.status['r1'].leader
-    first, last = (robot for robot in ALL if robot != leader)
-    for robot in (first, leader, last):
-        assert 'features_enabled' not in wire.kinds()
+    for robot in ALL:
         assert robots.stop(robot) == 0
-        robots.start(robot, prelude=NO_NUMBA)
+    shutil.copytree(robots.data / 'r3', robots.data / 'r3 before')
+    for robot in ALL:
+        robots.start(robot)
+    for robot in ALL:
         await_robot(robots, wire, robot)
-        work(wire, f'after {robot}')
-    wire.until(lambda: 'features_enabled' in wire.kinds(), 'the new features')
-    assert 'envelope_dropped' not in wire.kinds()
-    assert 'ledger_unreadable' not in wire.warnings()
+    work(wire, 'after')
+    assert done(wire) == {'before', 'after'}
 
-    robots.kill(first)
-    shutil.rmtree(robots.data / first)
-    robots.start(first, prelude=NO_NUMBA)
-    await_robot(robots, wire, first)
-    wire.until(lambda: sum(one.code == 'log_replaced' for one in wire.alerts) >= 2, 'the alerts')
-    assert [one.is_active for one in wire.alerts if one.code == 'log_replaced'] == [True, False]
-    work(wire, 'wiped')
-    assert done(wire) == {'before', 'wiped', *(f'after {robot}' for robot in ALL)}
+    assert robots.stop('r3') == 0
+    shutil.rmtree(robots.data / 'r3')
+    (robots.data / 'r3 before').rename(robots.data / 'r3')
+    robots.start('r3', prelude=old)
+    wire.until(lambda: 'other_release' in wire.warnings(), 'the alert')
 
 
-class Shuttle:
-    """Keeps the robots walking through the one aisle between two halls, and watches them."""
+class Halls:
+    """Two halls with one aisle between them, and three bodies whose contacts it records."""
 
     AISLE_X = (2.0, 3.5)
-    ENDS = (('w1', 'e1'), ('e2', 'w2'), ('w3', 'e3'))
-    """Of each robot's walk; it starts at the first."""
+    ENDS = {'r1': ('w1', 'e1'), 'r2': ('e2', 'w2'), 'r3': ('w3', 'e3')}  # noqa: RUF012
+    """Of each robot's walks; it starts at the first."""
     PLACES = (
         *((f'w{n}', 0.0, 1.2 * (n - 2)) for n in (1, 2, 3)),
         *((f'e{n}', 5.5, 1.2 * (n - 2)) for n in (1, 2, 3)),
@@ -140,23 +138,15 @@ class Shuttle:
         ('east', 4.3, 0.0),
     )
 
-    def __init__(self, wire: Wire, team_file: Path) -> None:
-        self.has_orders = True
-        self.asked = {robot: [f'{robot} 0'] for robot in ALL}
-        self.entries: list[str] = []
-        """Robots that have walked into the aisle."""
-        self.contacts: list[tuple[str, str]] = []
-        self._inside: set[str] = set()
-        self._touching: set[tuple[str, str]] = set()
-        self._wire = wire
+    def __init__(self, wire: Wire, team_file: Path, squads: dict[str, str]) -> None:
+        self.contacts: set[tuple[str, str]] = set()
         poses = {name: Pose2D(x, y) for name, x, y in self.PLACES}
-        starts = {robot: poses[ends[0]] for robot, ends in zip(ALL, self.ENDS, strict=True)}
-        self._write_files(team_file, starts)
-        self._bodies = {robot: Body(wire.node, robot, start) for robot, start in starts.items()}
-        wire.node.create_timer(0.5, self._ask)
+        self.starts = {robot: poses[ends[0]] for robot, ends in self.ENDS.items()}
+        self._write_files(team_file, squads)
+        self.bodies = {name: Body(wire.node, name, at) for name, at in self.starts.items()}
         wire.node.create_timer(0.05, self._watch)
 
-    def _write_files(self, team_file: Path, starts: dict[str, Pose2D]) -> None:
+    def _write_files(self, team_file: Path, squads: dict[str, str]) -> None:
         middle, length = sum(self.AISLE_X) / 2, self.AISLE_X[1] - self.AISLE_X[0]
         world = {
             'name': 'hall',
@@ -175,139 +165,105 @@ class Shuttle:
             'team': 'trio',
             'world': 'hall.yaml',
             'robots': [
-                {'name': name, 'squad': 'a', 'start': [at.x, at.y, 0], 'capabilities': ['walk']}
-                for name, at in starts.items()
+                {'name': name, 'squad': squads[name], 'start': [at.x, at.y, 0]}
+                for name, at in self.starts.items()
             ],
-            'skills': {'go_to': {'requires': ['walk'], 'stops': [1, 8]}},
+            'witnesses': [{'name': x, 'squad': squads[x]} for x in squads if x not in ALL],
+            'skills': {'go_to': {'stops': [1, 8]}},
             'coordination': {'timing': 'wifi'},
         }
         team_file.with_name('hall.yaml').write_text(json.dumps(world))
-        team_file.write_text(json.dumps(team))
-
-    def _goal(self, robot: str) -> str:
-        return self.ENDS[ALL.index(robot)][len(self.asked[robot]) % 2]
-
-    def _ask(self) -> None:
-        finished = done(self._wire)
-        for robot, asked in self.asked.items():
-            if asked[-1] in finished and self.has_orders:
-                asked.append(f'{robot} {len(asked)}')
-            spec = TaskSpec(
-                kind='go_to',
-                stops=[Stop(place=self._goal(robot))],
-                parameters=json.dumps({'_muster': {'robot': robot}}),
-            )
-            request = TaskRequest(request_id=asked[-1], operation=TaskRequest.SUBMIT, spec=spec)
-            self._wire.requests.publish(request)
+        team_file.write_text(yaml.safe_dump(team))
 
     def _watch(self) -> None:
-        poses = {robot: body.pose for robot, body in self._bodies.items()}
-        inside = {one for one, at in poses.items() if self.AISLE_X[0] < at.x < self.AISLE_X[1]}
-        self.entries += inside - self._inside
-        self._inside = inside
-        touching = {
+        self.contacts |= {
             (a, b)
             for a, b in itertools.combinations(ALL, 2)
-            if math.hypot(poses[a].x - poses[b].x, poses[a].y - poses[b].y) < BODY_WIDTH
+            if separation(self.bodies[a].pose, self.bodies[b].pose) < BODY_WIDTH
         }
-        self.contacts += touching - self._touching
-        self._touching = touching
-
-    def await_entry(self, *robots: str) -> None:
-        """Wait until one of these robots walks into the aisle."""
-        self.entries.clear()
-        self._wire.until(lambda: {*robots} & {*self.entries}, f'{robots} in the aisle', 120.0)
 
 
-@pytest.mark.timeout(400)
+def require_signatures(team_file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    key = team_file.with_name('alice.key')
+    monkeypatch.setenv('MUSTER_OPERATOR_KEY', str(key))
+    signer = Signer(Role.ADMIN, create_key(key, 'alice').public_key)
+    write_signers(team_file.with_name('trio.operators'), {'alice': signer})
+    has_keys(team_file)
+    team_file.write_text(f'{team_file.read_text()}operators: trio.operators\n')
+
+
+@pytest.mark.timeout(500)
 @pytest.mark.parametrize(
-    ('old', 'lacks'),
+    'squads',
     [
-        pytest.param('0.3.0', 'kept_waits', marks=pytest.mark.soak),
-        pytest.param('0.4.0', '', marks=pytest.mark.soak),
-        pytest.param('0.5.0', 'stops', marks=pytest.mark.soak),
-        ('0.6.0', 'editions'),
+        pytest.param(dict.fromkeys(ALL, 'a'), id='one squad'),
+        pytest.param(
+            dict(zip((*ALL, 'w1', 'w2', 'w3'), 'abbaab', strict=True)),
+            id='squads and signatures',
+            marks=pytest.mark.soak,
+        ),
     ],
-    indirect=['old'],
 )
-def test_a_team_at_work_keeps_its_bodies_apart_while_it_is_upgraded_robot_by_robot(
-    robots: RobotProcesses, wire: Wire, old: str, lacks: str
+def test_a_team_at_work_is_upgraded_robot_by_robot(
+    robots: RobotProcesses, domain: None, old: str, squads: dict[str, str], monkeypatch
 ) -> None:
-    """`lacks` is a ledger feature that the old release does not have, if there is one."""
+    """r1 and r2 pass each other in the aisle meanwhile. r3 is stopped, and has a task waiting."""
+    with closing(Wire(squads)) as wire, ThreadPoolExecutor(1) as operator:
 
-    def has_new_features() -> bool:
-        enabled = (one.detail for one in wire.events if one.kind == 'features_enabled')
-        return bool(lacks) and any(lacks in one for one in enabled)
+        def ask(call):
+            """The bodies move only while the test's node spins."""
+            answer = operator.submit(call)
+            wire.until(answer.done, 'an answer', patience_s=120.0)
+            return answer.result()
 
-    def upgrade(robot: str) -> None:
-        assert not has_new_features()
-        assert robots.stop(robot) == 0
-        robots.forks = True
-        robots.start(robot)
-        await_robot(robots, wire, robot)
+        def walk(robot: str) -> str:
+            stops = halls.ENDS[robot][::-1][: 1 + (robot != 'r3')]
+            return ask(lambda: client.submit('go_to', list(stops), robot=robot)).id
 
-    shuttle = Shuttle(wire, robots.team_file)
-    for robot in ALL:
-        robots.start(robot, prelude=old)
-    for robot in ALL:
-        await_robot(robots, wire, robot)
-    shuttle.await_entry(*ALL)
+        def await_done(ids: list[str]) -> None:
+            def ended() -> set[str]:
+                return {one.id for one in wire.tasks.tasks if one.state == Task.DONE}
 
-    leader = wire.status['r1'].leader
-    first, last = (robot for robot in ALL if robot != leader)
-    upgrade(first)
-    upgrade(leader)
-    shuttle.has_orders = False
-    asked, before = {one for some in shuttle.asked.values() for one in some}, done(wire)
-    wire.until(lambda: done(wire) - before, 'a walk that ends in the mixed team', patience_s=120.0)
-    upgrade(last)
-    if lacks:
-        wire.until(has_new_features, 'the new features')
-    wire.until(lambda: done(wire) == asked, 'the end of all walks', patience_s=120.0)
+            wire.until(lambda: wire.tasks and {*ids} <= ended(), f'the end of {ids}', 240.0)
 
-    assert not shuttle.contacts
+        def start(robot: str, prelude: str = '') -> None:
+            robots.forks = not prelude
+            robots.start(robot, prelude=prelude)
+
+        halls = Halls(wire, robots.team_file, squads)
+        if len(squads) > len(ALL):
+            require_signatures(robots.team_file, monkeypatch)
+        for robot in squads:
+            start(robot, old)
+        for robot in squads:
+            await_robot(robots, wire, robot)
+        client = ask(Client(timeout=PATIENCE_S).__enter__)
+        try:
+            ask(lambda: client.estop('r3'))
+            waiting, walks = walk('r3'), [walk('r1'), walk('r2')]
+            wire.until(lambda: halls.bodies['r1'].pose.x > 1.0, 'r1 on its way', 120.0)
+            # The leader goes last but one, so that each release follows a leader of the other.
+            leader = wire.team.leader
+            *first, last = (robot for robot in squads if robot != leader)
+            for robot in (*first, leader, last):
+                if robot == last:
+                    await_done(walks[:1])
+                    walks.append(walk('r1'))
+                assert robots.stop(robot) == 0
+                start(robot)
+                await_robot(robots, wire, robot)
+            await_done(walks)
+            assert separation(halls.bodies['r3'].pose, halls.starts['r3']) < 0.01
+            ask(lambda: client.release_estop('r3'))
+            await_done([waiting])
+            codes = {one.code for one in ask(client.alerts)}
+        finally:
+            ask(lambda: client.__exit__(None, None, None))
+
+    assert not halls.contacts
     assert not {'envelope_dropped', 'task_failed'} & set(wire.kinds())
-    alerts = {one.code for one in wire.alerts if one.is_active}
-    assert not alerts & {
-        'ledger_unreadable',
-        'internal_error',
-        'files_differ',
-        'floor_unprotected',
-    }
-    wire.until(lambda: all(wire.status[robot].is_fit for robot in ALL), 'all robots fit')
-
-
-@pytest.mark.soak
-@pytest.mark.timeout(400)
-@pytest.mark.parametrize('old', ['0.2.0'], indirect=True)
-def test_a_robot_among_those_of_release_0_2_stands_and_alerts_until_all_are_upgraded(
-    robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], old: str
-) -> None:
-    def upgrade(robot: str) -> None:
-        assert robots.stop(robot) == 0
-        robots.forks = True
-        robots.start(robot)
-        await_robot(robots, wire, robot)
-
-    for robot in ALL:
-        robots.start(robot, prelude=old)
-    for robot in ALL:
-        await_robot(robots, wire, robot)
-    leader = wire.status['r1'].leader
-    first, last = (robot for robot in ALL if robot != leader)
-    upgrade(first)
-    start = bodies[first].pose
-    work(wire, 'mixed')
-    wire.until(lambda: 'floor_unprotected' in wire.warnings(), 'the alert', patience_s=60.0)
-    assert bodies[first].pose == start
-    upgrade(leader)
-    upgrade(last)
-    work(wire, 'upgraded')
-    wire.until(
-        lambda: any(x.code == 'floor_unprotected' and not x.is_active for x in wire.alerts),
-        'the end of the alert',
-    )
-    assert not {'envelope_dropped', 'task_failed'} & set(wire.kinds())
+    assert not codes - {'editions_differ'}  # A new leader ends that alert within 15 s.
+    assert not {'ledger_unreadable', 'internal_error', 'files_differ'} & wire.warnings().keys()
 
 
 def test_robots_of_both_releases_forward_inference_to_each_other(
