@@ -18,7 +18,7 @@ dock, whatever is lost, late or repeated (invariants I1 and I6 hold for docks as
 A robot leaves its dock early when a teammate below `battery_reserve` is waiting. It normally first
 charges enough for its next task, the walk back and its reserve. If the teammate would lose a
 quarter of a reserve in that time, the robot leaves sooner, but not before it has five percentage
-points more than its own reserve.
+points more than its own reserve. One that only tops up, above `charge_below`, leaves at once.
 """
 
 from __future__ import annotations
@@ -496,7 +496,7 @@ class Charging:
         if has_work and not self._look.at_once.isdisjoint(self._urgent):
             return 'its charge suffices for an urgent task'
         if turn.standing is Standing.IN_THE_WAY:
-            stay.yields_at = min(stay.yields_at, self._share_before_yielding(report))
+            stay.yields_at = min(stay.yields_at, self._share_before_yielding(stay, report))
             if stay.yields_at <= report.battery < stay.enough:
                 return 'another robot would run flat while it waits'
         if report.battery < stay.enough:
@@ -515,10 +515,11 @@ class Charging:
             return 'it has enough, and others wait'
         return ''
 
-    def _share_before_yielding(self, report: RobotReport) -> float:
+    def _share_before_yielding(self, stay: _Stay, report: RobotReport) -> float:
         motion = self._motion
         gain = QUEUE_RESERVE * motion.battery_reserve * motion.charge_w / max(motion.idle_w, 1.0)
-        return max(motion.battery_reserve + HEAD_START, report.battery + gain)
+        needed = math.inf if stay.is_for_work else motion.charge_below
+        return max(motion.battery_reserve + HEAD_START, min(report.battery + gain, needed))
 
     @property
     def swap_place(self) -> str:
