@@ -131,18 +131,18 @@ def test_a_long_task_is_done_and_one_beyond_the_limit_is_not_done(tmp_path: Path
 @pytest.mark.parametrize(
     ('world', 'seconds'),
     [
-        ({}, 5.0),
-        ({'one_way': [['b', 'a']]}, 12.0),
+        ({}, 4.5),
+        ({'one_way': [['b', 'a']]}, 11.3),
         ({'speed_limits': [{'speed': 0.5, 'lanes': [['a', 'b']]}]}, 8.7),
-        ({'doors': [{'name': 'door', 'lane': ['a', 'b']}]}, 12.0),
-        ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'is_open': True}]}, 5.0),
-        ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'automatic': True}]}, 5.0),
+        ({'doors': [{'name': 'door', 'lane': ['a', 'b']}]}, 11.3),
+        ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'is_open': True}]}, 4.5),
+        ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'automatic': True}]}, 4.5),
     ],
 )
 def test_a_walk_takes_as_long_as_the_site_makes_it(
     tmp_path: Path, world: Any, seconds: float
 ) -> None:
-    """Starting and stopping add a second to the metres, and so do the turns of the detour."""
+    """Starting and stopping add half a second to the metres, and the detour's turns add more."""
     assert took_s(stage_in(tmp_path, world=world)) == pytest.approx(seconds, abs=0.5)
 
 

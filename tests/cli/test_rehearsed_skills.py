@@ -114,7 +114,7 @@ def test_a_users_skill_is_held_to_a_speed_limit_and_stopped_by_a_wall(tmp_path, 
 def test_a_kind_that_is_not_installed_is_named_and_takes_its_stated_time(tmp_path):
     stage = stage_in(tmp_path, tasks=[POLISH], stand_ins=['polish'])
     assert [line.split(' (')[0] for line in ignored_in(stage)] == ['team: skills.polish']
-    assert took_s(stage) == pytest.approx(5 + 7, abs=0.6)
+    assert took_s(stage) == pytest.approx(4.5 + 7, abs=0.6)
 
 
 def test_a_parcel_is_carried_and_one_that_is_not_there_is_missed(tmp_path):
@@ -179,7 +179,7 @@ def test_a_body_has_its_true_speed_and_power_while_its_team_plans_with_the_state
 
     slow = stage_in(tmp_path, bodies={'r1': {'speed': 0.25}})
     assert took_s(slow) == pytest.approx(4 / 0.25, abs=1.5)
-    assert spent_j(walking_w=1350) - spent_j() == pytest.approx(5 * 1000, rel=0.1)
+    assert spent_j(walking_w=1350) - spent_j() == pytest.approx(4.5 * 1000, rel=0.1)
 
 
 def test_the_executor_stops_a_body_whose_process_was_paused_past_its_lease(tmp_path, monkeypatch):

@@ -100,7 +100,7 @@ def work(wire: Wire, request_id: str) -> None:
 @pytest.mark.soak
 @pytest.mark.timeout(400)
 @pytest.mark.parametrize('old', ['0.1.0', '0.6.0'], indirect=True)
-def test_an_older_team_is_upgraded_whole_and_then_refuses_an_older_robot(
+def test_an_older_team_is_upgraded_whole_and_a_forgotten_robot_is_refused(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], old: str
 ) -> None:
     for robot in ALL:
@@ -110,19 +110,17 @@ def test_an_older_team_is_upgraded_whole_and_then_refuses_an_older_robot(
     work(wire, 'before')
     for robot in ALL:
         assert robots.stop(robot) == 0
-    shutil.copytree(robots.data / 'r3', robots.data / 'r3 before')
-    for robot in ALL:
+    for robot in ALL[:2]:
         robots.start(robot)
-    for robot in ALL:
+    for robot in ALL[:2]:
         await_robot(robots, wire, robot)
+    robots.start('r3', prelude=old)
+    wire.until(lambda: 'other_release' in wire.warnings(), 'the refusal of the older robot')
+    robots.kill('r3')
+    robots.start('r3')
+    await_robot(robots, wire, 'r3')
     work(wire, 'after')
     assert done(wire) == {'before', 'after'}
-
-    assert robots.stop('r3') == 0
-    shutil.rmtree(robots.data / 'r3')
-    (robots.data / 'r3 before').rename(robots.data / 'r3')
-    robots.start('r3', prelude=old)
-    wire.until(lambda: 'other_release' in wire.warnings(), 'the alert')
 
 
 class Halls:
