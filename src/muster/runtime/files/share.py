@@ -43,9 +43,9 @@ def is_file(path: Path) -> bool:
 
 def _is_world(path: Path) -> bool:
     try:
-        return 'places' in parse_yaml(decode(read_bytes(path), str(path))).value
+        return is_file(path) and 'places' in parse_yaml(decode(read_bytes(path), str(path))).value
     except (ConfigurationError, TypeError):
-        return is_file(path)  # Its reader says what is wrong with it.
+        return True  # Its reader says what is wrong with it.
 
 
 def find_config(name: str, kind: str, beside: Path | None = None) -> Path:
