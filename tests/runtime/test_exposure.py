@@ -11,7 +11,7 @@ from muster.core.types import ConfigurationError
 from muster.runtime.files.team_file import Team
 from muster.runtime.processes.dds_profile import stays_local
 from muster.runtime.processes.exposure import exposure, range_environment
-from muster.runtime.processes.isolation import RANGE
+from muster.runtime.processes.isolation import RANGE, simulation_environment
 
 TEAM = {
     'team': 'lab',
@@ -20,6 +20,7 @@ TEAM = {
     'skills': {'go_to': {}},
 }
 SOURCED, TRUSTED = {RANGE: 'SUBNET'}, {'MUSTER_TRUSTED_NETWORK': '1'}
+ZENOH = {'RMW_IMPLEMENTATION': 'rmw_zenoh_cpp'}
 SUBNET, KEYS = {'network': 'subnet'}, {'keys': 'team.keys'}
 
 
@@ -35,6 +36,8 @@ SUBNET, KEYS = {'network': 'subnet'}, {'keys': 'team.keys'}
         (SUBNET, {}, 'refused'),
         (SUBNET, SOURCED | {'MUSTER_TRUSTED_NETWORK': '0'}, 'refused'),
         (SUBNET, {RANGE: 'LOCALHOST'}, 'local'),
+        ({}, ZENOH | {RANGE: 'LOCALHOST'}, 'refused'),
+        (SUBNET | KEYS, ZENOH, 'network'),
         (SUBNET, TRUSTED, 'network'),
         (SUBNET | KEYS, {}, 'network'),
         (SUBNET | {'trusted_network': True}, {}, 'network'),
@@ -44,6 +47,12 @@ def test_who_reaches_a_team(fields, shell, result):
     team = Team.model_validate(TEAM | fields)
     reach = 'local' if stays_local(shell | range_environment(team, shell)) else 'network'
     assert ('refused' if exposure(team, shell) else reach) == result
+
+
+def test_a_simulation_that_cannot_be_kept_local_needs_leave_to_use_the_network():
+    with pytest.raises(ConfigurationError, match='--allow-network'):
+        simulation_environment(ZENOH)
+    assert simulation_environment(ZENOH, allows_network=True)[RANGE] == 'SUBNET'
 
 
 def test_a_local_team_has_no_static_peers_and_is_local_on_humble():

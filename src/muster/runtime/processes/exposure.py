@@ -9,7 +9,7 @@ from collections.abc import Mapping
 
 from muster.runtime.files.team_file import Team
 from muster.runtime.processes.dds_profile import stays_local
-from muster.runtime.processes.isolation import RANGE
+from muster.runtime.processes.isolation import RANGE, uses_zenoh
 
 TRUSTED_VARIABLE = 'MUSTER_TRUSTED_NETWORK'
 """States the same as the team file's `trusted_network`, which release 0.7.0 refuses to read."""
@@ -43,11 +43,13 @@ def range_environment(team: Team, inherited: Mapping[str, str]) -> dict[str, str
 def exposure(team: Team, inherited: Mapping[str, str]) -> str:
     """Say why the team must not run on its network, with the remedy; empty if it may."""
     is_protected = team.keys or team.trusted_network or _is_trusted(inherited)
-    if team.network != 'subnet' or is_protected or stays_local(inherited):
+    is_on_subnet = team.network == 'subnet' and not stays_local(inherited)
+    if is_protected or not (is_on_subnet or uses_zenoh(inherited)):
         return ''
+    cause = 'has `network: subnet`' if is_on_subnet else 'uses rmw_zenoh, which ignores `network`,'
     return (
-        f'team {team.team} has `network: subnet` and no keys, so anybody on the network could '
-        f'give it work and release a stop: {REMEDY}'
+        f'team {team.team} {cause} and has no keys, so anybody on the network could give it work '
+        f'and release a stop: {REMEDY}'
     )
 
 

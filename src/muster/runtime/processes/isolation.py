@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
+from muster.core.types import ConfigurationError
 from muster.runtime.files.share import share_folder
 
 RANGE = 'ROS_AUTOMATIC_DISCOVERY_RANGE'
@@ -30,8 +31,6 @@ PEER_VARIABLES = (
     *PROFILE_VARIABLES,
     CYCLONE_VARIABLE,
     TEAM_VARIABLE,
-    'ZENOH_SESSION_CONFIG_URI',
-    'ZENOH_CONFIG_OVERRIDE',
 )
 """Each can name other computers, whatever the discovery range is."""
 MANY_PARTICIPANTS = (
@@ -49,6 +48,12 @@ def simulation_environment(
         has_profile = any(map(inherited.get, PROFILE_VARIABLES))
         profile = {} if has_profile else _without_shared_memory(inherited)
         return {RANGE: inherited.get(RANGE) or 'SUBNET', **profile}
+    if uses_zenoh(inherited):
+        raise ConfigurationError(
+            'a simulation cannot be kept on this computer with rmw_zenoh, and would command the '
+            'real robots that its router reaches: unset RMW_IMPLEMENTATION, or pass '
+            '--allow-network (allow_network:=true to a launch file) if there are none'
+        )
     local = {RANGE: 'LOCALHOST', **{name: '' for name in PEER_VARIABLES if inherited.get(name)}}
     if inherited.get('ROS_DISTRO') == 'humble':  # which knows no discovery range
         local['ROS_LOCALHOST_ONLY'] = '1'
@@ -59,6 +64,11 @@ def simulation_environment(
 
 def uses_cyclone(inherited: Mapping[str, str]) -> bool:
     return 'cyclone' in inherited.get('RMW_IMPLEMENTATION', '')
+
+
+def uses_zenoh(inherited: Mapping[str, str]) -> bool:
+    """Its router decides which computers a node reaches, whatever the discovery range is."""
+    return 'zenoh' in inherited.get('RMW_IMPLEMENTATION', '')
 
 
 def profile_variable(inherited: Mapping[str, str]) -> str:
