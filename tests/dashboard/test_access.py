@@ -20,7 +20,9 @@ from aiohttp.test_utils import TestClient, TestServer
 
 from muster.api.server import add_api
 from muster.api.tokens import Tokens
+from muster.core.types import ConfigurationError
 from muster.dashboard.server.certificate import Certificate
+from muster.dashboard.server.service import serve
 from muster.dashboard.web.access import COOKIE, SIGNED_IN_S, Access
 from muster.dashboard.web.api_session import HEADER
 from muster.dashboard.web.audience import Audience
@@ -62,8 +64,9 @@ class House:
         async def run() -> None:
             access = Access(self.operators, KEY, 'owner', host, clock=lambda: self.now)
             deeds = Deeds(*self._deeds, clock=partial(next, self._moments))
-            app = application(Audience(), self.contact, access, deeds)
-            add_api(app, self.contact, Tokens(self.operators, KEY, 'owner'))
+            tokens, audience = Tokens(self.operators, KEY, 'owner'), Audience()
+            app = application(audience, self.contact, access, deeds, tokens)
+            add_api(app, self.contact, tokens)
             if remote:
                 app.middlewares.insert(0, _from(remote))
             server = TestServer(app)
@@ -369,3 +372,43 @@ def test_robots_are_commanded_only_through_the_api(house, path):
         assert await status(client, path, {}) in (404, 405)
 
     house.visit(visit)
+
+
+@pytest.mark.parametrize(('who', 'remote'), [('', ''), ('', '192.0.2.7'), ('olaf', '192.0.2.7')])
+def test_another_computer_sees_the_team_only_after_a_sign_in(house, who, remote):
+    may_view = bool(who or not remote)
+
+    async def visit(client):
+        if who:
+            await client.post('/sign-in', json={'token': house.olaf})
+        for path in ('/', '/main.js'):
+            assert (await client.get(path)).ok
+        for path in ('/tasks/task_0001', '/metrics'):
+            assert (await client.get(path)).ok == may_view
+        for token, is_valid in ((house.olaf, True), ('olaf.wrong', False)):
+            answer = await client.get('/metrics', headers={'Authorization': f'Bearer {token}'})
+            assert answer.ok == (is_valid or may_view)
+
+    house.visit(visit, remote)
+
+
+def test_a_stranger_behind_a_proxy_is_sent_nothing_but_the_greeting(house, monkeypatch):
+    attended = []
+
+    async def attend(self, send):
+        attended.append(send)
+
+    async def visit(client):
+        for headers in ({'X-Forwarded-For': '192.0.2.7'}, {}):
+            async with client.ws_connect('/live', headers=headers) as live:
+                assert bool((await live.receive_json())['may_not_view']) == bool(headers)
+            assert len(attended) == (not headers)
+
+    monkeypatch.setattr(Audience, 'attend', attend)
+    house.visit(visit)
+
+
+def test_no_port_is_opened_to_other_computers_without_tls_or_a_proxy(monkeypatch):
+    monkeypatch.setattr(web, 'TCPSite', None)
+    with pytest.raises(ConfigurationError, match='--certificate'):
+        asyncio.run(serve('0.0.0.0', 0, '', None, as_json=False))

@@ -26,7 +26,8 @@ FILE = UserPath(exists=True, dir_okay=False, path_type=Path)
     '--host',
     default='127.0.0.1',
     show_default=True,
-    help='The address to listen on; 0.0.0.0 shows the team to the whole network.',
+    help='The address to listen on. One that other computers reach, such as 0.0.0.0, needs '
+    '--certificate or --public-url.',
 )
 @click.option(
     '--team',

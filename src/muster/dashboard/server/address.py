@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import socket
 from typing import TextIO
 
@@ -40,4 +41,7 @@ def signed_in(address: str) -> str:
 
 
 def is_loopback(host: str) -> bool:
-    return host in ('127.0.0.1', '::1', 'localhost')
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == 'localhost'

@@ -64,9 +64,15 @@ async def serve(
     Raises
     ------
     ConfigurationError
-        if the port cannot be had, or the team file, the certificate or the file of operators is
-        wrong.
+        if the port cannot be had or would serve other computers without TLS, or the team file,
+        the certificate or the file of operators is wrong.
     """
+    if not (is_loopback(host) or certificate or public_url):
+        raise ConfigurationError(
+            f'--host {host} lets other computers connect, and their tokens would cross the network '
+            'in clear text: give --certificate and --private-key, or --public-url if a proxy '
+            'provides TLS'
+        )
     given = Floor(*read_team(find_config(team_file, 'teams'))) if team_file else None
     context = certificate.context() if certificate else None
     task = asyncio.current_task()
@@ -84,8 +90,9 @@ async def serve(
     key = house_key(folder)
     access = Access(operators, key, account(), host, public_url=public_url)
     deeds = _deeds(folder)
-    app = application(audience, follower, access, deeds)
-    add_api(app, follower.transport, Tokens(operators, key, account()))
+    tokens = Tokens(operators, key, account())
+    app = application(audience, follower, access, deeds, tokens)
+    add_api(app, follower.transport, tokens)
     add_history(app, follower.transport)
     add_site(app, follower.transport, deeds)
     add_help(app, follower.transport)
@@ -113,12 +120,6 @@ async def serve(
             print_json({'address': where})
         else:
             echo(f'The team is on {where}   Ctrl-C ends the page, not the team')
-        if context is None and not is_loopback(host):
-            echo(
-                'Tokens of operators cross the network as they are: give a --certificate and its '
-                '--private-key',
-                err=True,
-            )
         assert runner.server is not None
         watching = asyncio.create_task(patience.watch(runner.server))
         posting = asyncio.create_task(serve_webhooks(follower.transport, webhooks))

@@ -3,9 +3,9 @@
 
 """Who may look at the team, stop it, and steer it: the one place where all three are decided.
 
-Whoever reaches the port may look. Robots are stopped by whoever sits at this computer, and by
-everybody who has signed in. Anything else takes an operator: somebody with a token from
-`muster operators add`, or the account that serves the page.
+Whoever sits at this computer or has signed in may view the team and stop robots. Anything else
+takes an operator: somebody with a token from `muster operators add`, or the account that serves
+the page.
 
 People are not all that has to be kept out: any web site that an operator has open can have the
 browser send requests to this computer. So a request must name this server as people do (`Host`: a
@@ -142,12 +142,23 @@ def reason_not_to_stop(visitor: Visitor) -> str:
     return 'sign in first: from another computer, only those whom the team knows may stop it'
 
 
+def reason_not_to_view(visitor: Visitor) -> str:
+    """Why somebody may not see the team; empty when they may."""
+    if visitor.is_here or visitor.right is not None:
+        return ''
+    return 'sign in to see the team; `muster operators add NAME` makes a token'
+
+
 def reason_not_to_act(visitor: Visitor) -> str:
     """Why somebody may not steer the team; empty when they may."""
     if visitor.right is Right.OPERATOR:
         return ''
     if visitor.right is None:
-        return 'sign in first: without it, the page only shows the team'
+        return (
+            'sign in first: without it, the page only shows the team'
+            if visitor.is_here
+            else 'sign in first'
+        )
     return f'{visitor.name} is an {visitor.right.value}, who looks, and stops robots'
 
 

@@ -17,12 +17,15 @@ from pathlib import Path
 from aiohttp import WSMsgType, web
 
 from muster.api.pace import Pace
+from muster.api.problems import ProblemError
+from muster.api.tokens import Tokens
 from muster.core.types import MusterError
 from muster.dashboard.metrics import CONTENT_TYPE
 from muster.dashboard.web.access import (
     Access,
     reason_not_to_act,
     reason_not_to_stop,
+    reason_not_to_view,
 )
 from muster.dashboard.web.answers import RefusalError, TooOftenError, answer
 from muster.dashboard.web.api_session import HEADER, call_as_visitor
@@ -53,10 +56,17 @@ _HEADERS = {
 
 
 def application(
-    audience: Audience, contact: Contact, access: Access, deeds: Deeds
+    audience: Audience,
+    contact: Contact,
+    access: Access,
+    deeds: Deeds,
+    tokens: Tokens | None = None,
 ) -> web.Application:
-    """The page's server, without a port: `aiohttp.web.AppRunner` gives it one."""
-    server = _Server(audience, contact, access, deeds)
+    """The page's server, without a port: `aiohttp.web.AppRunner` gives it one.
+
+    With `tokens`, another computer may read the metrics with a bearer token.
+    """
+    server = _Server(audience, contact, access, deeds, tokens)
     desk = Desk(contact, access, deeds)
     app = web.Application(middlewares=[server.guard], client_max_size=BODY_BYTES)
     app.router.add_get('/', server.index)
@@ -77,8 +87,16 @@ async def _add_files(app: web.Application) -> None:
 
 
 class _Server:
-    def __init__(self, audience: Audience, contact: Contact, access: Access, deeds: Deeds) -> None:
+    def __init__(
+        self,
+        audience: Audience,
+        contact: Contact,
+        access: Access,
+        deeds: Deeds,
+        tokens: Tokens | None,
+    ) -> None:
         self._deeds = deeds
+        self._tokens = tokens
         self._audience = audience
         self._contact = contact
         self._access = access
@@ -98,7 +116,10 @@ class _Server:
             return _dressed(answer({'error': reason}, 403))
         request[VISITOR] = self._access.visitor(request)
         try:
+            await self._require_viewer(request)
             return _dressed(await handler(request))
+        except ProblemError as problem:
+            return _dressed(problem.response())
         except RefusalError as refusal:
             return _dressed(refusal.answer)
         except MusterError as error:
@@ -107,6 +128,20 @@ class _Server:
             if error.errno != errno.ENAMETOOLONG:
                 raise
             return _dressed(answer({'error': 'no file has such a name'}, 404))
+
+    async def _require_viewer(self, request: web.Request) -> None:
+        """A stranger on another computer gets only what is needed to sign in."""
+        refusal = reason_not_to_view(request[VISITOR])
+        if not refusal or request.method == 'POST':  # Each command checks and logs its sender.
+            return
+        match = request.match_info
+        if match.handler == self.metrics and self._tokens is not None:
+            await self._tokens.caller(request)
+        elif not (
+            match.handler in (self.index, self.live)
+            or isinstance(match.route.resource, web.StaticResource)
+        ):
+            raise RefusalError(refusal)
 
     async def index(self, request: web.Request) -> web.StreamResponse:
         return web.FileResponse(PAGE / 'index.html')
@@ -126,10 +161,14 @@ class _Server:
             'who': visitor.name,
             'may_not_act': reason_not_to_act(visitor),
             'may_not_stop': reason_not_to_stop(visitor),
+            'may_not_view': reason_not_to_view(visitor),
             'version': self._version,
         }
         await socket.send_json(hello)
-        telling = asyncio.create_task(self._audience.attend(socket.send_str))
+        is_shown = not hello['may_not_view']
+        telling = asyncio.create_task(
+            self._audience.attend(socket.send_str) if is_shown else asyncio.sleep(0)
+        )
         try:
             async for message in socket:
                 if message.type is WSMsgType.ERROR:

@@ -107,7 +107,7 @@ connect({
       steering.mayNot = message.may_not_act;
       steering.who = message.who;
       editFile.hidden = Boolean(steering.mayNot);
-      identity.show(message.who);
+      identity.show(message.who, message.may_not_view);
       for (const id of ['new-task', 'go-on', 'pause', 'resume', 'end-evacuation']) {
         byId(id).disabled = Boolean(steering.mayNot);
       }

@@ -26,11 +26,15 @@ export class Identity {
     if (!token) return;
     history.replaceState(null, '', location.pathname);
     const { error } = await post('sign-in', { token });
-    if (error) tell(`You can look, but not steer: ${error}.`, { isRefusal: true });
+    if (error) tell(`You are not signed in: ${error}.`, { isRefusal: true });
   }
 
-  /** @param {string} name empty: nobody has signed in */
-  show(name) {
+  /**
+   * @param {string} name empty: nobody has signed in
+   * @param {string} [mayNotView] why the server shows nothing of the team
+   */
+  show(name, mayNotView) {
+    if (mayNotView) tell(`Please ${mayNotView}.`, { isRefusal: true });
     this.#name = name;
     const button = byId('who');
     button.hidden = false;
