@@ -3,7 +3,10 @@
 
 """What `muster restore` makes of a backup file, and what it refuses."""
 
+import hashlib
+import json
 import tracemalloc
+import zipfile
 
 import msgspec
 import pytest
@@ -15,9 +18,12 @@ from muster.core.floor.messages import UNKNOWN_LEVEL, Hold, Strip
 from muster.core.ledger.commands import InterruptTask, SetSchedule, SubmitTask
 from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
+from muster.core.trust.keys import Key, TeamKeys
 from muster.core.types import ConfigurationError, Schedule, StorageError, TaskState
+from muster.runtime.access.key_file import write_keys
 from muster.runtime.backup.file import ARCHIVE, LEDGER, may_replace, reading, writing
 from muster.runtime.backup.generation import generation_in, read_generation, team_label
+from muster.runtime.backup.signing import secrets_for
 from muster.runtime.files.share import find_config
 from muster.runtime.storage.archive import FILE_NAME, ArchiveFile, Query
 from muster.runtime.storage.system_calls import SystemCalls
@@ -27,7 +33,7 @@ DATE = 1.8e9
 LATER = DATE + 86_400
 
 
-def save(path, **manifest):
+def save(path, keys=(), **manifest):
     """One task has ended, one is under way, and two set out together."""
     stage = Stage()
     for _ in range(3):
@@ -43,6 +49,8 @@ def save(path, **manifest):
             setattr(backup.manifest, name, value)
         backup.add(LEDGER, stage.ledger.encode())
         backup.add(ARCHIVE, msgspec.json.encode([Archive((stage[1],))]))
+        backup.manifest.nonce = 'once'
+        backup.secrets = secrets_for(keys, 'once', backup.manifest.sha256[LEDGER])
     return path
 
 
@@ -147,3 +155,46 @@ def test_a_full_disk_leaves_the_earlier_backup_and_no_half_restored_robot(tmp_pa
 def test_a_backup_replaces_no_other_file(tmp_path):
     assert may_replace(tmp_path / 'file') and may_replace(save(tmp_path / 'file'))
     assert not may_replace(find_config('trio', 'teams'))
+
+
+OLD, NEW = Key(b'1' * 32, 0.0), Key(b'2' * 32, 0.0)
+
+
+def team_with(folder, *keys):
+    write_keys(folder / 'trio.keys', TeamKeys('trio', keys))
+    file = folder / 'team.yaml'
+    file.write_text(f'{find_config("trio", "teams").read_text()}keys: trio.keys\n')
+    return file
+
+
+@pytest.mark.parametrize(
+    ('signed_with', 'has', 'is_taken'),
+    [
+        ((OLD,), (OLD,), True),
+        ((OLD,), (OLD, NEW), True),
+        ((OLD, NEW), (NEW,), True),
+        ((OLD,), (NEW,), False),
+        ((OLD,), (Key(OLD.secret, 0.0, ('g1_3',)), NEW), False),
+        ((), (OLD,), False),
+    ],
+)
+def test_a_team_with_keys_takes_a_backup_that_one_has_signed(tmp_path, signed_with, has, is_taken):
+    team = team_with(tmp_path, *has)
+    with reading(save(tmp_path / 'file', signed_with)) as backup:
+        if not is_taken:
+            with pytest.raises(ConfigurationError, match='--unverified'):
+                Restoration(backup, team, LATER)
+        assert Restoration(backup, team, LATER, verifies=is_taken).ledger.tasks
+
+
+@pytest.mark.parametrize(('member', 'content'), [(LEDGER, Ledger().encode()), (ARCHIVE, b'[]')])
+def test_a_changed_backup_is_refused_although_its_checksums_fit(tmp_path, member, content):
+    with zipfile.ZipFile(save(tmp_path / 'file', (OLD,))) as file:
+        members = {name: file.read(name) for name in file.namelist()} | {member: content}
+    manifest = json.loads(members['manifest.json'])
+    manifest['sha256'][member] = hashlib.sha256(content).hexdigest()
+    with zipfile.ZipFile(tmp_path / 'changed', 'w') as file:
+        for name, data in (members | {'manifest.json': json.dumps(manifest)}).items():
+            file.writestr(name, data)
+    with pytest.raises(ConfigurationError, match='was changed'):
+        restore(tmp_path / 'changed', team=str(team_with(tmp_path, OLD)))

@@ -7,6 +7,7 @@ import hashlib
 import random
 from types import SimpleNamespace
 
+from muster.core.trust.keys import Key
 from muster.runtime.backup.ledger_copies import LedgerCopies, PieceQuery
 
 
@@ -38,3 +39,10 @@ def test_a_copy_stays_whole_until_three_newer_ones_have_been_made():
 def test_only_a_leader_that_has_applied_all_earlier_terms_makes_a_copy():
     copies = LedgerCopies(iter((replica(1), replica(1, False), None)).__next__)
     assert [bool(copies.piece(PieceQuery()).error) for _ in range(3)] == [False, True, True]
+
+
+def test_the_secrets_of_a_backup_are_never_handed_out_again():
+    copies = LedgerCopies(lambda: replica(1), lambda: [Key(bytes(32), 0.0)])
+    first, second = copies.piece(PieceQuery()), copies.piece(PieceQuery())
+    assert first.sha256 == second.sha256 and first.secrets != second.secrets
+    assert not copies.piece(PieceQuery(first.sha256)).secrets

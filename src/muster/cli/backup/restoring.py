@@ -28,6 +28,8 @@ from muster.core.transfer.pacing import TokenBucket
 from muster.core.types import ConfigurationError, StorageError
 from muster.models.rollout.file_shelf import FileShelf
 from muster.models.rollout.folder import ModelFolder
+from muster.runtime.access.key_file import read_keys
+from muster.runtime.access.team_keys import path_of
 from muster.runtime.backup.file import RESULTS, SITES, Backup, named_files
 from muster.runtime.backup.generation import write_generation
 from muster.runtime.configure import coordinator_config, upper_groups
@@ -49,6 +51,7 @@ class Restoration:
     Parameters
     ----------
     now : [s] since 1970.
+    verifies : a team with keys takes only a backup that one of them has signed.
 
     Raises
     ------
@@ -56,7 +59,9 @@ class Restoration:
         the backup, the team file and the clock do not fit each other.
     """
 
-    def __init__(self, backup: Backup, team_file: Path, now: float) -> None:
+    def __init__(
+        self, backup: Backup, team_file: Path, now: float, *, verifies: bool = True
+    ) -> None:
         manifest, saved = backup.manifest, backup.ledger()
         self.team, world = read_team(team_file)
         if self.team.team != manifest.team:
@@ -64,6 +69,8 @@ class Restoration:
                 f'{backup.path} is of team {manifest.team!r}, but {team_file} describes '
                 f'{self.team.team!r}: name the team file of that team'
             )
+        if verifies and self.team.keys:
+            _require_signature(backup, path_of(self.team.keys, team_file))
         if saved.enabled != common([saved.enabled]):
             raise ConfigurationError(
                 f'{backup.path} is of a team that used a newer release: install that release'
@@ -147,3 +154,15 @@ class Restoration:
                 store, content = name.partition('/')[0], self._backup.read(name)
                 for robot in self.members if store == SITES else keepers.of(file, ''):
                     shelves[robot, store].add(file.name, content)
+
+
+def _require_signature(backup: Backup, key_file: Path) -> None:
+    try:
+        reason = backup.distrust(read_keys(key_file).keys)
+    except ConfigurationError as error:
+        reason = str(error)
+    if reason:
+        raise ConfigurationError(
+            f'{backup.path} cannot be verified: {reason}. If you are sure that nobody has changed '
+            'it, add --unverified'
+        )

@@ -51,6 +51,7 @@ def save(link: TeamLink, backup: Backup, patience_s: float) -> Job[Ledger]:
     whole = yield from _read_ledger(link, patience_s)
     ledger = outline_of(whole.data)
     manifest.index, manifest.term = whole.index, whole.term
+    manifest.nonce, backup.secrets = whole.nonce, whole.secrets
     backup.add(LEDGER, whole.data)
     with_files = yield from save_history(link, backup, ledger, patience_s + RETURN_S)
     if files := named_files(ledger, with_files):
@@ -81,8 +82,7 @@ def _read_ledger(link: TeamLink, patience_s: float) -> Job[Piece]:
             return msgspec.structs.replace(first, data=bytes(data))
         if time.monotonic() > deadline:
             raise FailedError(
-                f'the leader, {leader}, did not hand over the ledger ({piece.error}): upgrade it '
-                'if it runs muster 0.3.0 or earlier, and try again'
+                f'the leader, {leader}, did not hand over the ledger ({piece.error}): try again'
             )
         yield from until(lambda: False, REPEAT_S)
 

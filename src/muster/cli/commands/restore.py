@@ -30,8 +30,13 @@ if TYPE_CHECKING:
     help='The folder in which each robot gets its subfolder, as for muster_robot.',
 )
 @click.option('--check', is_flag=True, help='Only check that FILE can be restored.')
+@click.option(
+    '--unverified', is_flag=True, help="Accept a FILE that the team's keys have not signed."
+)
 @json_option
-def restore(file: Path, team: str, data: Path | None, check: bool, as_json: bool) -> None:
+def restore(
+    file: Path, team: str, data: Path | None, check: bool, unverified: bool, as_json: bool
+) -> None:
     """Make the data folders from which a lost team starts again.
 
     FILE is a file of `muster backup`. Run the command once for the whole team, give each robot its
@@ -49,7 +54,9 @@ def restore(file: Path, team: str, data: Path | None, check: bool, as_json: bool
     if check == (data is not None):
         raise click.UsageError('give either --data or --check')
     with reading(file) as backup:
-        plan = Restoration(backup, find_config(team, 'teams'), time.time())
+        plan = Restoration(
+            backup, find_config(team, 'teams'), time.time(), verifies=not unverified
+        )
         if data is not None:
             plan.require_empty(data)
             _require_silence({*plan.members, *plan.unlisted})

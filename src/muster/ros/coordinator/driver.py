@@ -216,7 +216,10 @@ class Driver:
             ),
         )
         archive_file = log_folder.parent / FILE_NAME
-        copies = LedgerCopies(lambda: self.machine.top_replica() if self.machine else None)
+        copies = LedgerCopies(
+            lambda: self.machine.top_replica() if self.machine else None,
+            lambda: doorkeeper.keyring.keys if doorkeeper is not None else (),
+        )
         self._archive = ArchiveService(node, archive_file, config.archive_s, event_log, copies)
         self._explainer = Explainer(node, config.me, fuse, lambda: self.machine, self._archive)
         self._hands: dict[type[effects.Effect], Callable[[Any], object]] = {

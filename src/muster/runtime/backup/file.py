@@ -12,6 +12,7 @@ sites/SHA256, results/SHA256    files, as the robots keep them
 from __future__ import annotations
 
 import hashlib
+import hmac
 import lzma
 import zipfile
 import zlib
@@ -27,7 +28,9 @@ from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
 from muster.core.model_versions import ModelFile
+from muster.core.trust.keys import Key
 from muster.core.types import UNREADABLE, ConfigurationError, ProtocolError
+from muster.runtime.backup.signing import secrets_for, signatures
 from muster.runtime.backup.whole_file import replacing
 from muster.runtime.files.limits import MAX_BYTES
 
@@ -51,6 +54,14 @@ class Manifest(msgspec.Struct, kw_only=True):
     """What could not be saved, and why."""
     sha256: dict[str, str] = {}
     """By member."""
+    nonce: str = ''
+    signatures: dict[str, str] = {}
+    """Of `signed_content`, by the name of a team key; see `signing`."""
+
+    def signed_content(self) -> bytes:
+        """Return the bytes that the signatures cover."""
+        where = self.team, self.made_at, self.index, self.term
+        return msgspec.json.encode((*where, self.missing, sorted(self.sha256.items())))
 
 
 class Backup:
@@ -58,6 +69,8 @@ class Backup:
 
     def __init__(self, path: Path, members: zipfile.ZipFile, manifest: Manifest) -> None:
         self.path, self.manifest, self._members = path, manifest, members
+        self.secrets: dict[str, bytes] = {}
+        """With these, `writing` signs the manifest. They are not stored."""
 
     def add(self, name: str, data: bytes) -> None:
         """Write a member."""
@@ -73,6 +86,21 @@ class Backup:
         for name in self.manifest.sha256:
             for _ in self._pieces(name):
                 pass
+
+    def distrust(self, keys: Iterable[Key]) -> str:
+        """Say why these team keys do not vouch for the backup; empty if one does."""
+        manifest = self.manifest
+        if not manifest.signatures:
+            return 'it is not signed, as no backup of release 0.7.0 or earlier is'
+        secrets = secrets_for(keys, manifest.nonce, manifest.sha256.get(LEDGER, ''))
+        right = signatures(secrets, manifest.signed_content())
+        if not (shared := right.keys() & manifest.signatures.keys()):
+            return 'it is signed with a key that is retired, revoked or of another team'
+        if any(
+            hmac.compare_digest(right[x].encode(), manifest.signatures[x].encode()) for x in shared
+        ):
+            return ''
+        return 'it was changed after it was signed'
 
     def _pieces(self, name: str) -> Iterator[bytes]:
         digest = hashlib.sha256()
@@ -158,6 +186,7 @@ def writing(path: Path) -> Iterator[Backup]:
     with replacing(path) as file, zipfile.ZipFile(file, 'w') as members:
         backup = Backup(path, members, Manifest())
         yield backup
+        backup.manifest.signatures = signatures(backup.secrets, backup.manifest.signed_content())
         members.writestr(_entry(MANIFEST), msgspec.json.encode(backup.manifest))
 
 

@@ -6,12 +6,15 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable
+import secrets
+from collections.abc import Callable, Iterable
 from typing import Annotated
 
 import msgspec
 
 from muster.core.coordinator.base.replica import Replica
+from muster.core.trust.keys import Key
+from muster.runtime.backup.signing import NONCE_BYTES, secrets_for
 
 LEDGER = 'ledger'
 """The first name of such a request to the service `read_archive`."""
@@ -36,13 +39,18 @@ class Piece(msgspec.Struct, frozen=True, omit_defaults=True):
     index: int = 0
     term: int = 0
     error: str = ''
+    nonce: str = ''
+    secrets: dict[str, bytes] = {}
+    """These two come with the first piece in a team with keys; see `signing`."""
 
 
 class LedgerCopies:
     """Keeps the newest copies. `top` gives the robot's replica of the whole team's ledger."""
 
-    def __init__(self, top: Callable[[], Replica | None]) -> None:
-        self._top = top
+    def __init__(
+        self, top: Callable[[], Replica | None], keys: Callable[[], Iterable[Key]] = tuple
+    ) -> None:
+        self._top, self._keys = top, keys
         self._copies: list[Piece] = []
 
     def piece(self, query: PieceQuery) -> Piece:
@@ -53,6 +61,10 @@ class LedgerCopies:
             whole = self._present()
         if whole is None:
             return Piece(error='it does not lead the team, or has dropped this copy')
+        if not query.sha256 and (keys := self._keys()):
+            nonce = secrets.token_hex(NONCE_BYTES)
+            derived = secrets_for(keys, nonce, whole.sha256)
+            whole = msgspec.structs.replace(whole, nonce=nonce, secrets=derived)
         data = whole.data[query.offset : query.offset + PIECE_BYTES]
         return msgspec.structs.replace(whole, data=data)
 
