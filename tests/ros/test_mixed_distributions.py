@@ -10,6 +10,7 @@ import pytest
 from geometry_msgs.msg import Twist
 
 from muster.client.ros.brakes import Brakes
+from muster.client.ros.meant_team import MeantTeam
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Requester
 from muster.core.membership.link_survey import RosPlatform
@@ -121,3 +122,24 @@ def test_the_doctor_names_the_mixtures_that_do_not_work():
         judge_mixture(laptop, ['r1']),
     ):
         assert not finding.is_well and 'r1' in finding.detail and finding.remedy
+
+
+@pytest.mark.parametrize(
+    ('named', 'heard', 'outcome'),
+    [
+        ('', {'trio'}, 'sent'),
+        ('', {'trio', 'lab'}, 'refused'),
+        ('trio', {'trio'}, 'sent'),
+        ('trio', {'lab'}, 'refused'),
+        ('trio', set(), 'waits'),
+    ],
+)
+def test_a_request_goes_only_to_its_team_and_an_evacuation_to_any(named, heard, outcome):
+    graph, desk = Graph(), RequestDesk()
+    graph.add_process([PLAIN], [names.TASK_RESPONSES])
+    desk.ask(SetPause('hold', Pause.HOLDING))
+    desk.ask(SetEvacuation('out', True))
+    observer, meant = SimpleNamespace(team_names=heard), MeantTeam({'MUSTER_TEAM': named})
+    Requester(graph, desk, observer=observer, meant=meant).work()
+    assert len(graph.sent) == 1 + (outcome == 'sent')
+    assert [one.code for one in desk.answers.values()] == ['forbidden'] * (outcome == 'refused')

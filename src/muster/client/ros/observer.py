@@ -50,6 +50,8 @@ from muster.ros.base.steady_timer import steady_timer
 
 CHECK_S = 0.5
 """[s] between checks of the alerts that depend on time."""
+BESIDE_S = 3.0
+"""[s] within which the statuses of two teams show that both run."""
 
 
 class _Schedules(msgspec.Struct):
@@ -101,6 +103,7 @@ class TeamObserver:
         self.alerts = self._alerts.active
         """That have not ended, by robot and code."""
         self.two_teams = TwoTeams()
+        self._teams_heard_at: dict[str, float] = {}
         self._members = set(robots)
         self._others: dict[RobotId, tuple[RobotView, float]] = {}
         """Robots that no leader has named, with the steady time of their newest status."""
@@ -167,6 +170,12 @@ class TeamObserver:
             robot for robot, at in self.heard_at.items() if at < self.team_heard_at - silent_s
         }
         return silent - {one.robot for one in self.team.robots}
+
+    @property
+    def team_names(self) -> set[str]:
+        """The team that was heard last, and any other that was heard shortly before."""
+        last = max(self._teams_heard_at.values(), default=0.0)
+        return {name for name, at in self._teams_heard_at.items() if at > last - BESIDE_S}
 
     @property
     def is_current(self) -> bool:
@@ -265,6 +274,7 @@ class TeamObserver:
 
     def _hear_team(self, message: ros.TeamStatus) -> None:
         self.two_teams.team_names[message.leader] = message.team
+        self._teams_heard_at[message.team] = time.monotonic()
         if self.team is not None and message.term < self.team.term:
             for row in message.robots:  # it may be the leader of a second team
                 if row.robot:

@@ -15,8 +15,7 @@ from rclpy.node import Node
 from rclpy.serialization import serialize_message
 
 from muster.client.identity import account
-from muster.client.ros.injector import Bite as Bite  # programs import these two from here
-from muster.client.ros.injector import Injector as Injector
+from muster.client.ros.meant_team import MeantTeam
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.request_desk import RequestDesk
 from muster.core import refusals
@@ -36,6 +35,7 @@ class Requester:
     ----------
     on_sent : called with each request that goes out, and whether it had gone out before.
     observer : tells the team's name and time, which a signature covers. None: never sign.
+    meant : with it, a request that needs a role is refused if another team could take it.
     """
 
     def __init__(
@@ -44,7 +44,9 @@ class Requester:
         desk: RequestDesk,
         on_sent: Callable[[Request, bool], None] = lambda request, is_repeat: None,
         observer: TeamObserver | None = None,
+        meant: MeantTeam | None = None,
     ) -> None:
+        self._meant = meant
         self._desk = desk
         self._on_sent = on_sent
         self._node = node
@@ -77,12 +79,26 @@ class Requester:
             return
         observer = self._observer if needs_signature else None
 
+        meant, heard = (
+            self._meant,
+            self._observer.team_names if self._meant and self._observer else set(),
+        )
+        is_unidentified = bool(meant and meant.file and not heard)
+        wrong_team = meant.refusal(heard) if meant else ''
+
         def is_ready(request: Request) -> bool:
             """A signature needs the team's time. An evacuation needs neither."""
-            return observer is None or observer.is_current or operation_of(request).role is None
+            is_known = not is_unidentified and (observer is None or observer.is_current)
+            return is_known or operation_of(request).role is None
 
         for sending in self._desk.due(time.monotonic(), is_ready):
             request = sending.request
+            if wrong_team and operation_of(request).role is not None:
+                if not sending.is_repeat:  # An earlier copy may have taken effect.
+                    self.on_refusal(
+                        Response(request.request_id, False, '', wrong_team, refusals.FORBIDDEN)
+                    )
+                continue
             if observer is None or operation_of(request).role is None:
                 qos.try_publish(self._publisher, request_to_msg(request))
             else:

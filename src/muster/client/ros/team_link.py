@@ -45,6 +45,7 @@ from muster.client.jobs.link import (
 from muster.client.ros.brakes import Brakes
 from muster.client.ros.injector import Injector
 from muster.client.ros.live_runs import team_environment as team_environment
+from muster.client.ros.meant_team import MeantTeam
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Requester
@@ -104,6 +105,7 @@ class TeamLink(Link):
         self._newest_task = 0
         """The highest task number in any answer that was heard."""
         self._clients: dict[str, tuple[Any, float]] = {}
+        self._meant = MeantTeam({**os.environ, **environment})
         self._session = RosSession('muster_cli', environment)
         self.domain = environment.get('ROS_DOMAIN_ID') or os.environ.get('ROS_DOMAIN_ID', '0')
 
@@ -111,7 +113,9 @@ class TeamLink(Link):
         self._session.__enter__()
         self.observer = TeamObserver(self._session.node, is_lean=self._is_lean)
         self.desk = RequestDesk()
-        self._requester = Requester(self._session.node, self.desk, observer=self.observer)
+        self._requester = Requester(
+            self._session.node, self.desk, observer=self.observer, meant=self._meant
+        )
         self._requester.on_refusal = self._take
         self._on_response: list[Callable[[Response], object]] = [self.desk.answered]
         self.observer.hear_responses(
