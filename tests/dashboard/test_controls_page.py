@@ -251,3 +251,17 @@ def test_rows_and_the_traffic_tab_say_who_waits_for_what(page, stage):
     open_tab(page, 'traffic')
     expect(page.locator('.traffic')).to_contain_text('g1_1 → g1_2 → g1_3: paused')
     expect(page.locator('.traffic')).to_contain_text('exit door, unknown')
+
+
+@pytest.mark.browser
+def test_behind_a_proxy_the_team_appears_after_the_sign_in(browser):
+    with PageStage(public_url=PUBLIC) as stage, browser.new_context() as context:
+        Show(stage)
+        page = context.new_page()
+        page.goto(stage.address)
+        expect(page.locator('.message')).to_contain_text('sign in')
+        expect(page.locator('#team-name')).not_to_have_text('invented')
+        page.locator('#who').click()
+        page.locator('#sign-in input').fill(KEY.token)
+        page.keyboard.press('Enter')
+        expect(page.locator('#team-name')).to_have_text('invented')

@@ -69,9 +69,9 @@ async def serve(
     """
     if not (is_loopback(host) or certificate or public_url):
         raise ConfigurationError(
-            f'--host {host} lets other computers connect, and their tokens would cross the network '
-            'in clear text: give --certificate and --private-key, or --public-url if a proxy '
-            'provides TLS'
+            f'--host {host} lets other computers connect, and their tokens would cross the '
+            'network in clear text: give --certificate and --private-key, or --public-url if a '
+            'proxy provides TLS'
         )
     given = Floor(*read_team(find_config(team_file, 'teams'))) if team_file else None
     context = certificate.context() if certificate else None
