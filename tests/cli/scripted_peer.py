@@ -60,6 +60,7 @@ from muster.ros.base.conversions import (
 )
 from muster.ros.base.diagnostics import resource_statuses, squad_status, trust_status
 from muster.ros.base.operator_messages import refusal_to_msg
+from muster.ros.base.wait_extras import MARK
 
 ROBOTS = ('g1_1', 'g1_2')
 TERM = 3
@@ -143,7 +144,7 @@ class ScriptedPeer:
         ledger = Ledger()
         for task in self._tasks.values():
             ledger.enter(task)
-        found = explain(ledger, request.task_id, self._now())
+        found = explain(ledger, request.task_id.removeprefix(MARK), self._now())
         response.answered_by = robot
         response.is_leader = robot == 'g1_1'
         response.found = found is not None

@@ -20,11 +20,11 @@ from muster.core.types import ConfigurationError
 from muster.runtime.access.key_file import read_keys
 from muster.runtime.access.signers import Role, read_signers
 from muster.runtime.access.signing_key import own_key
-from muster.runtime.access.team_keys import link_key_path, missing_keys, path_of
 from muster.runtime.files.scenario_file import Scenario
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import read_yaml
+from muster.runtime.team_keys import link_key_path, missing_keys, path_of
 from muster.testing import VirtualTeam
 
 KINDS = {'scenario': Scenario, 'team': Team, 'world': World}

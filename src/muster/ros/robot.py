@@ -44,7 +44,6 @@ from muster.ros.skills.nav2 import nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
-from muster.runtime.access.team_keys import missing_keys, path_of
 from muster.runtime.brake import Brake
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.crash_mark import CrashMark
@@ -68,6 +67,7 @@ from muster.runtime.processes.stop_signals import set_on_stop_signals
 from muster.runtime.squad_checks import squad_weaknesses
 from muster.runtime.stop_file import StopFile
 from muster.runtime.stray_data import take_strays
+from muster.runtime.team_keys import missing_keys, path_of
 from muster.sites.place_kinds import require_known_kinds
 
 SWITCH_S = 0.0005

@@ -67,7 +67,6 @@ from typing import Any
 
 from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
-from muster.runtime.access.team_keys import missing_keys
 from muster.runtime.configure import coordinator_config
 from muster.runtime.equipment_file import (
     equipment_path,
@@ -85,6 +84,7 @@ from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import read_yaml, with_lines
 from muster.runtime.processes.exposure import exposure
 from muster.runtime.squad_checks import squad_weaknesses, survived_losses
+from muster.runtime.team_keys import missing_keys
 from muster.sites.camera_view import CameraView
 from muster.sites.document import Element, read_document
 from muster.sites.loading import load_site

@@ -29,7 +29,6 @@ from muster.core.types import ConfigurationError, StorageError
 from muster.models.rollout.file_shelf import FileShelf
 from muster.models.rollout.folder import ModelFolder
 from muster.runtime.access.key_file import read_keys
-from muster.runtime.access.team_keys import path_of
 from muster.runtime.backup.file import RESULTS, SITES, Backup, named_files
 from muster.runtime.backup.generation import write_generation
 from muster.runtime.configure import coordinator_config, upper_groups
@@ -40,6 +39,7 @@ from muster.runtime.storage.archive import FILE_NAME, ArchiveFile
 from muster.runtime.storage.system_calls import SystemCalls
 from muster.runtime.storage.wal import WriteAheadLog
 from muster.runtime.storage.wal_files import make_folder
+from muster.runtime.team_keys import path_of
 
 CLOCK_SLACK_S = 60.0
 """[s] by which this computer's clock may be behind that of the one that made the backup."""

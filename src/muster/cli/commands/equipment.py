@@ -78,9 +78,9 @@ def serve(team_name: str, name: str | None, local_only: bool) -> None:
     from muster.equipment.plant import Plant
     from muster.equipment.service import EquipmentService
     from muster.runtime.access.signing_key import KEY_VARIABLE
-    from muster.runtime.access.team_keys import link_key_path
     from muster.runtime.files.share import find_config
     from muster.runtime.processes.stop_signals import StopSignals
+    from muster.runtime.team_keys import link_key_path
 
     try:
         team, path, mapping = _read_files(team_name)

@@ -44,10 +44,10 @@ def init(folder: Path, name: str | None, as_json: bool, job: str | None = None) 
       muster rehearse my_team/scenario.yaml
     """
     from muster.client.identity import account
-    from muster.runtime.access.team_keys import account_key, create_missing
     from muster.runtime.files.share import share_folder
     from muster.runtime.files.team_file import Team
     from muster.runtime.files.yaml_file import read_yaml
+    from muster.runtime.team_keys import account_key, create_missing
     from muster.sites.writing import write_files
 
     name = _checked(name or re.sub('[^a-z0-9]+', '_', folder.resolve().name.lower()).strip('_'))

@@ -47,10 +47,10 @@ def setup(team_name: str, as_json: bool) -> None:
     account becomes the first operator, with the role admin. No file that exists is changed.
     """
     from muster.client.identity import account
-    from muster.runtime.access.team_keys import account_key, create_missing
     from muster.runtime.files.share import find_config
     from muster.runtime.files.team_file import Team
     from muster.runtime.files.yaml_file import read_yaml
+    from muster.runtime.team_keys import account_key, create_missing
 
     team_file = find_config(team_name, 'teams')
     team = read_yaml(team_file, Team)

@@ -26,7 +26,6 @@ from muster.dashboard.recorder import Recorder
 from muster.dashboard.resources import ResourceObserver
 from muster.dashboard.server.port import is_listening
 from muster.invariants.record import PROCESS_EXITED, PROCESS_GIVEN_UP, PROCESS_STARTED
-from muster.runtime.access.team_keys import missing_keys
 from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.team_file import Team
 from muster.runtime.processes.fork_server import TEAM_MODULES, ForkServer
@@ -40,6 +39,7 @@ from muster.runtime.processes.process_specs import (
 )
 from muster.runtime.processes.stop_signals import StopSignals
 from muster.runtime.processes.supervisor import Change, Exited, GivenUp, Started, Supervisor
+from muster.runtime.team_keys import missing_keys
 from muster.scenarios.runs.name_check import require_unused_names
 
 READY_S = 180.0
