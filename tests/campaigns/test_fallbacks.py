@@ -21,7 +21,7 @@ from muster.execution.skills import Trouble, installed_skills
 from muster.models.serving.respondent import Respondent
 from muster.ros.inference.model_news import report_of
 from muster.scenarios.campaigns.campaign_file import read_campaign
-from muster.scenarios.campaigns.running import Job, run_job
+from muster.scenarios.campaigns.running import Job, Outcome, run_job
 from muster.scenarios.campaigns.store import open_store
 from muster.scenarios.play.report import report
 from muster.scenarios.play.summary import summarise
@@ -195,6 +195,29 @@ def test_a_campaign_can_ask_for_a_stand_in(tmp_path):
     write(study, **json.loads(study.read_text()), stand_ins=['wave'])
     told = json.loads(muster('campaign study.yaml --seed 0 --json').stdout)
     assert told['status'] == 'ok' and told['metrics'] and told['fallbacks']
+
+
+@pytest.mark.parametrize('file', ['own_plug_ins.py', 'own_weights.py'])
+def test_results_count_only_with_the_code_that_made_them(tmp_path, file):
+    def stored():
+        with open_store(tmp_path / 'out', plan) as store:
+            return store.counts()
+
+    (tmp_path / 'own_plug_ins.py').write_text(f'{PLUG_INS}\ndef later():\n    import own_weights')
+    (tmp_path / 'own_weights.py').write_text('EAST = 1')
+    write_team(tmp_path, costs=['sound'])
+    write_study(tmp_path, 'go_to')
+    plan = read_campaign(tmp_path / 'study.yaml')
+    with open_store(tmp_path / 'out', plan) as store:
+        store.add(Job(plan, next(plan.configurations()), 0), Outcome('hung'), '')
+    assert stored() == {'hung': 1}
+    before = (tmp_path / file).read_text()
+    (tmp_path / file).write_text(f'{before}\nWEST = 2')
+    refused = muster('campaign study.yaml --out out --report-only')
+    assert refused.exit_code == 2 and not (tmp_path / 'out' / 'report.html').exists()
+    assert stored() == {}
+    (tmp_path / file).write_text(before)
+    assert stored() == {'hung': 1}
 
 
 def test_a_rehearsal_runs_the_code_that_its_scenario_names(tmp_path):

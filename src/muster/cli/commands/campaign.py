@@ -160,11 +160,13 @@ def campaign(
                 echo('\nThe results so far are kept: the same command resumes.', err=True)
                 raise
             shown.close()
+        outdated = store.code_notes()
+        notes += outdated
         write_report(plan, store, folder, notes + (ignored_in(stage) if is_virtual else []))
         counts, problems = store.counts(), store.problems(SHOWN)
         compared = list(comparisons(plan, store))
         answers = list(itertools.islice(smallest_teams(plan, store), MOST_ROWS))
-        size, told = runs_in_all(plan, store), list(caveats(plan, answers))
+        size, told = runs_in_all(plan, store), [*outdated, *caveats(plan, answers)]
         if not answers:
             told += itertools.islice(warnings(plan, rows(plan, store)), SHOWN)
         fallbacks, checks = store.fallbacks(), list(store.check_notes())

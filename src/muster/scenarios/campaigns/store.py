@@ -29,6 +29,7 @@ from muster.scenarios.campaigns.campaign_file import (
     Plan,
     label,
 )
+from muster.scenarios.campaigns.code import PluginCode, own_digest
 from muster.scenarios.campaigns.estimates import Values
 from muster.scenarios.campaigns.measuring import Details
 from muster.scenarios.campaigns.running import (
@@ -44,6 +45,7 @@ from muster.scenarios.campaigns.running import (
 _COLUMNS = ', '.join(METRICS)
 _DETAILED = 'LEFT JOIN details USING (key, seed) LEFT JOIN order_times USING (key, seed)'
 _DETAILS = msgspec.json.Decoder(Details)
+_TABLES = ('runs', 'details', 'fallbacks', 'order_times', 'checks')
 _OURS = 'runs JOIN wanted USING (key) WHERE seed < :seeds'
 
 
@@ -61,7 +63,8 @@ class CountedFallback(NamedTuple):
 
 
 class Store:
-    """The file may hold runs of other versions of the campaign; they are kept and not counted.
+    """The file may hold runs of other versions of the campaign, or of the code; they are kept and
+    not counted.
 
     The table `runs` is that of release 0.2.0, and the others have what was added since.
     """
@@ -81,6 +84,7 @@ class Store:
             'PRIMARY KEY (key, seed)); '
             'CREATE TABLE IF NOT EXISTS checks (key, seed, unchecked, warning, '
             'PRIMARY KEY (key, seed)); '
+            'CREATE TABLE IF NOT EXISTS code (key PRIMARY KEY, own, plugins); '
             'CREATE TEMP TABLE wanted (key PRIMARY KEY); '
             'CREATE TEMP TABLE cells (axis, value, key, PRIMARY KEY (axis, value, key));'
         )
@@ -90,6 +94,45 @@ class Store:
                 database.execute('INSERT INTO wanted VALUES (?)', (key,))
                 cells = ((axis, label(value), key) for axis, value in configuration.items())
                 database.executemany('INSERT INTO cells VALUES (?, ?, ?)', cells)
+
+    def _codes(self) -> Iterator[tuple[str, tuple[str, str] | None, tuple[str, str]]]:
+        """Yield each key with the stored and the present digests of muster and of its plug-ins."""
+        plugins, plan = PluginCode(), self._plan
+        stored = {key: (a, b) for key, a, b in self._database.execute('SELECT * FROM code')}
+        for configuration in plan.configurations():
+            key = plan.key(configuration)
+            yield key, stored.get(key), (own_digest(), plugins.digest([plan.team, configuration]))
+
+    def follow_code(self) -> None:
+        """Set the runs of other code aside, and bring back those that this code has made."""
+        with self._database as database:
+            for key, stored, present in (one for one in self._codes() if one[1] != one[2]):
+                moves = (
+                    ('@'.join((key, *(stored or ('',)))), key),
+                    (key, '@'.join((key, *present))),
+                )
+                for table in _TABLES:
+                    database.executemany(
+                        f'UPDATE OR REPLACE {table} SET key = ? WHERE key = ?', moves
+                    )
+                database.execute('INSERT OR REPLACE INTO code VALUES (?, ?, ?)', (key, *present))
+
+    def code_notes(self) -> list[str]:
+        """Say if muster has changed since the runs; ConfigurationError if a plug-in has."""
+        changed = [
+            stored[1] != present[1]
+            for key, stored, present in (() if self._plan.release else self._codes())
+            if stored and stored != present and self.seeds_of(key)
+        ]
+        if any(changed):
+            raise ConfigurationError(
+                'a plug-in has changed, or is missing, since these runs began; run the campaign '
+                'again without --report-only, or restore that code'
+            )
+        note = (
+            'These results are of another build of muster. Run the campaign again to update them.'
+        )
+        return [note] if changed else []
 
     def add(self, job: Job, outcome: Outcome, command: str) -> None:
         """Once this returns, the result survives the end of the process."""
@@ -238,6 +281,7 @@ def open_store(folder: Path, plan: Plan, *, to_read: bool = False) -> Iterator[S
                 database.execute('BEGIN')
             else:
                 database.execute(f'PRAGMA user_version = {CAMPAIGN.version}')
+                store.follow_code()
             yield store
         except sqlite3.Error as error:
             if 'disk is full' in str(error) or 'I/O error' in str(error):
