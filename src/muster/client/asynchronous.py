@@ -155,8 +155,8 @@ class AsyncTaskHandle:
     async def cancel(self) -> Response:
         return await self._client.cancel(self.id)
 
-    async def confirm(self) -> Response:
-        return await self._client.confirm(self.id)
+    async def confirm(self, step: int | str = '') -> Response:
+        return await self._client.confirm(self.id, step=step)
 
 
 class AsyncClient:
@@ -331,6 +331,7 @@ class AsyncClient:
         """Answer a `confirm` step, or decide a step whose outcome is unknown.
 
         With `step`, a number or a name, it is refused unless the mission waits at that step.
+        A mission with several `confirm` steps needs it.
         """
         answer = {'task_id': task_id, 'step': step, 'outcome': outcome, 'values': values}
         return await self.perform('confirm', request_id=request_id, **answer)

@@ -45,9 +45,9 @@ class TaskHandle:
         """Cancel the task."""
         return self._client.cancel(self.id)
 
-    def confirm(self) -> Response:
-        """Continue the mission from its `confirm` step."""
-        return self._client.confirm(self.id)
+    def confirm(self, step: int | str = '') -> Response:
+        """Continue the mission from a `confirm` step. Give its number or name if it has several."""
+        return self._client.confirm(self.id, step=step)
 
 
 def _blocking(

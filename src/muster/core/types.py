@@ -759,7 +759,7 @@ class Confirm(msgspec.Struct, frozen=True, tag='confirm', omit_defaults=True):
     request_id: RequestId
     task_id: TaskId
     step: int | str = ''
-    """Its number or its name. Empty: whichever `CONFIRM` step the mission is at."""
+    """Its number or its name. A mission with one `CONFIRM` step needs neither for that."""
     outcome: StepOutcome = 'done'
     values: dict[str, Any] | None = None
     """They become the values of the step."""

@@ -183,7 +183,7 @@ class Director:
             since = self._waiting_since.setdefault(request, now)
             if delay_s is not None and now - since >= delay_s:
                 self._waiting_since[request] = math.inf
-                yield Confirm(request, task.id)
+                yield Confirm(request, task.id, step + 1)
 
     def broke(self, action: Break, now: float) -> None:
         """The fault has been injected: a killed robot comes back in its time."""

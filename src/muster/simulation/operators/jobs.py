@@ -95,4 +95,6 @@ class JobSystem:
         is_running = task.state is TaskState.EXECUTING
         if is_running and chance < MEDDLING and self._agenda.now < self._operators.until_s:
             return self._rng.choice((Cancel, Interrupt))(next(self._ids), task.id)
-        return Confirm(next(self._ids), task.id) if awaits_confirmation(task) else None
+        if task.progress is None or not awaits_confirmation(task):
+            return None
+        return Confirm(next(self._ids), task.id, task.progress.step + 1)

@@ -35,7 +35,9 @@ from muster.core.ledger.commands import (
     encode_command,
 )
 from muster.core.ledger.features import Feature, names
+from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.receipts import file_digest, refusal_of_reuse, work_digest
+from muster.core.missions import step_in_words
 from muster.core.operations.table import operation_of
 from muster.core.types import (
     Amend,
@@ -295,6 +297,8 @@ class Reception:
             return self._refusal(whole, now) if needs_review(request, ledger) else ('', '')
         if self._starts_machine_in_stop(request):
             return TEAM_STOPPED, refusals.CONFLICT
+        if vague := self._lacks_step(request):
+            return vague, refusals.CONFLICT
         if full := self._lacks_room(request):
             return full, refusals.LIMIT_REACHED
         reason = self._reason_to_refuse(request, now)
@@ -308,6 +312,22 @@ class Reception:
         if request.outcome != 'sent' or config.stops is None:
             return False
         return config.stops.is_team_stopped(committed, config.vehicles)
+
+    def _lacks_step(self, request: Request) -> str:
+        """Say why a confirmation must name its step: a late one would open the next gate."""
+        if not isinstance(request, types.Confirm) or request.step != '':
+            return ''
+        task = self._replica.ledger.tasks.get(request.task_id)
+        if task is None or task.state.is_final:
+            return ''
+        if sum(one.kind == types.CONFIRM for one in task.spec.steps) < 2:
+            return ''
+        reason = f'{task.id} has several confirm steps, so name the one that you mean with `step`'
+        if task.progress is None or not awaits_confirmation(task):
+            return f'{reason}; it waits at none of them now'
+        steps, index = task.spec.steps, task.progress.step
+        name = f', named {steps[index].name!r}' if steps[index].name else ''
+        return f'{reason}; it waits at {step_in_words(steps, index)}{name}'
 
     def _lacks_room(self, request: Request) -> str:
         """Say why the team takes no further task; empty if it does."""

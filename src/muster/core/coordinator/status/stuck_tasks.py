@@ -181,7 +181,9 @@ def _of_wait(wait: Wait, task: Task, config: CoordinatorConfig, ledger: Ledger) 
                 text = f'tasks wait for {area.words}; {advice}'
                 yield Line(CODE, text, subject=Subject('area', area.name))
         case WaitKind.CONFIRMATION:
-            text = f'{task.robot} waits for the confirmation of {task.id}; run `muster confirm`'
+            step = f' --step {task.progress.step + 1}' if task.progress else ''
+            advice = f'run `muster confirm {task.id}{step}`'
+            text = f'{task.robot} waits for the confirmation of {task.id}; {advice}'
             yield _about_task(task, text, 'Confirm', 'confirm')
 
 
