@@ -68,7 +68,7 @@ def test_a_large_rack_keeps_all_its_loads_while_loose_ones_are_bounded(monkeypat
         line.run(line.submit(*move(name, 'in', 'rack' if name < 'e' else 'floor')))
     line.forget()
     assert (''.join(line.where), ''.join(line.archived)) == ('abcdyz', 'wx')
-    assert {one.name for one in shown_loads(line.ledger)} == set('abcdz')
+    assert {one.name for one in shown_loads(line.ledger)} == set('abcdyz')
     line.ask(RemoveLoad, 'a')
     assert line.ledger.stations['rack'].count == 3
 

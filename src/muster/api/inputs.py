@@ -33,7 +33,6 @@ from muster.core.operations.row import Operation
 from muster.core.types import HelpAction, Pause, Request
 from muster.runtime.storage.archive import MOST_ROWS
 
-MOST_ACTIONS = 10_000
 _NUMBER = r'[0-9]{1,13}(\.[0-9]{1,20})?(e-[0-9]{1,3})?'
 Cursor = Annotated[str, Field(pattern=r'^[0-9]{1,18}(\.[0-9]{1,9})?$')]
 Ids = Annotated[list[Name], Field(max_length=wire.MOST_IDS)]
@@ -98,7 +97,8 @@ class ActionsQuery(Query):
 
     id: Ids = Field(default=[])
     """Only requests about these tasks."""
-    limit: Annotated[int, Field(ge=1, le=MOST_ACTIONS)] = 100
+    limit: Annotated[int, Field(ge=1)] = 2**31
+    """Only so many of the newest; by default all."""
 
 
 class StreamQuery(Query):

@@ -496,7 +496,7 @@ async def list_webhooks(call: Call) -> wire.Deliveries:
 
 @_route('GET', '/actions', wire.Actions, inputs.ActionsQuery)
 async def list_actions(call: Call) -> wire.Actions:
-    """List the newest requests: who asked for what, and the answer."""
+    """List the requests: who asked for what, and the answer."""
     return wire.Actions(tuple(await call.team.actions(call.query.id, call.query.limit)))
 
 

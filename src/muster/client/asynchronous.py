@@ -426,7 +426,7 @@ class AsyncClient:
         return await self.request(types.RemoveJob(_id(request_id), name))
 
     async def loads(self) -> list[LoadRecord]:
-        """The loads that robots have moved recently, each with its history."""
+        """All loads in the ledger. Beyond the newest 200, the history has only its last entry."""
         return await self._transport.loads()
 
     async def find_load(self, name: str, place: str, *, request_id: str | None = None) -> Response:
@@ -605,12 +605,12 @@ class AsyncClient:
         robot: RobotId = '',
         kind: str = '',
         ids: Iterable[TaskId] = (),
-        limit: int | None = 1000,
+        limit: int | None = None,
         *,
         archived: bool = True,
         **times: Unpack[Times],
     ) -> list[Task]:
-        """The newest `limit` tasks that match all filters, oldest first; None: all of them.
+        """The tasks that match all filters, oldest first; with a `limit`, only the newest.
 
         With `archived`, also those that have left the ledger.
         """
@@ -654,9 +654,9 @@ class AsyncClient:
             if heard_at >= deadline:
                 raise WaitTimeoutError(f'{task_id} is {task.state.name} after {timeout:g} s')
 
-    async def actions(self, ids: Iterable[TaskId] = (), limit: int = 1000) -> list[Action]:
+    async def actions(self, ids: Iterable[TaskId] = (), limit: int | None = None) -> list[Action]:
         """Who asked for what and when, oldest first; only about these tasks, if any are named."""
-        return await self._transport.actions(_several(ids), limit)
+        return await self._transport.actions(_several(ids), 2**31 if limit is None else limit)
 
     async def schedules(self) -> list[types.ScheduleStatus]:
         """The recurring tasks."""

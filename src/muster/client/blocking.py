@@ -46,7 +46,7 @@ class TaskHandle:
         return self._client.cancel(self.id)
 
     def confirm(self, step: int | str = '') -> Response:
-        """Continue the mission from a `confirm` step. Give its number or name if it has several."""
+        """Continue the mission from a `confirm` step. If it has several, name the step."""
         return self._client.confirm(self.id, step=step)
 
 

@@ -195,8 +195,12 @@ class HttpTransport:
         return await self._read(path, bytes, slow_s=FETCH_S)
 
     async def actions(self, task_ids: Sequence[TaskId], limit: int) -> list[Action]:
-        query = [('limit', limit), *(('id', one) for one in task_ids)]
-        return list((await self._read('/actions', wire.Actions, query)).actions)
+        async def newest(count: int) -> list[Action]:
+            query = [('limit', count), *(('id', one) for one in task_ids)]
+            return list((await self._read('/actions', wire.Actions, query)).actions)
+
+        found = await newest(min(limit, 10_000))  # A server of release 0.7.0 refuses more.
+        return await newest(limit) if len(found) == 10_000 < limit else found
 
     async def events(self, cursor: str | None, wait_s: float) -> EventPage:
         query = [] if cursor is None else [('cursor', cursor)]

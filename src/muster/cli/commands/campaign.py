@@ -163,16 +163,19 @@ def campaign(
         outdated = store.code_notes()
         notes += outdated
         write_report(plan, store, folder, notes + (ignored_in(stage) if is_virtual else []))
-        counts, problems = store.counts(), store.problems(SHOWN)
+        counts = store.counts()
+        problems = store.problems(sum(counts.values()) if as_json else SHOWN)
         compared = list(comparisons(plan, store))
-        answers = list(itertools.islice(smallest_teams(plan, store), MOST_ROWS))
+        answers = list(
+            itertools.islice(smallest_teams(plan, store), None if as_json else MOST_ROWS)
+        )
         size, told = runs_in_all(plan, store), [*outdated, *caveats(plan, answers)]
         if not answers:
-            told += itertools.islice(warnings(plan, rows(plan, store)), SHOWN)
+            told += itertools.islice(warnings(plan, rows(plan, store)), None if as_json else SHOWN)
         fallbacks, checks = store.fallbacks(), list(store.check_notes())
         told += fallback_notes(fallbacks)
         found = (row for row in rows(plan, store) if row.runs)
-        findings = [_document(plan, one) for one in itertools.islice(found, MOST_ROWS * as_json)]
+        findings = [_document(plan, one) for one in found] if as_json else []
     if as_json:
         fields = ('status', 'detail', 'command')
         print_json(

@@ -39,11 +39,9 @@ STATES = ('pending', 'awarded', 'executing', 'done', 'failed', 'cancelled')
 )
 @click.option(
     '--limit',
-    type=click.IntRange(1, 1_000_000),
-    default=1000,
-    show_default=True,
+    type=click.IntRange(1),
     metavar='NUMBER',
-    help="Read at most this many of the archives' newest records.",
+    help="Read at most this many of the archives' newest records. By default all are read.",
 )
 @url_option
 @json_option
@@ -52,7 +50,7 @@ def tasks(
     states: tuple[str, ...],
     archived: bool,
     actions: bool,
-    limit: int,
+    limit: int | None,
     as_json: bool,
     labels: dict[str, str] | None = None,
     as_csv: bool = False,
@@ -101,10 +99,10 @@ def _find(
     client: Client,
     task_ids: tuple[str, ...],
     states: tuple[str, ...],
-    limit: int,
+    limit: int | None,
     labels: dict[str, str],
 ) -> list[Task]:
-    """The matching tasks, oldest first; without ids, with the newest `limit` archived ones."""
+    """The matching tasks, oldest first; without ids, with all archived ones or `limit` of them."""
     from muster.core.ledger.receipts import task_number
 
     if task_ids:
@@ -114,7 +112,7 @@ def _find(
         chosen = (found[one] for one in dict.fromkeys(task_ids))
         chosen = (task for task in chosen if labels.items() <= task.spec.labels.items())
         return [task for task in chosen if not states or task.state.name.lower() in states]
-    older = client.tasks(states, labels, limit=limit) if limit else []
+    older = client.tasks(states, labels, limit=limit) if limit != 0 else []
     found = {
         task.id: task
         for task in (*older, *client.tasks(states, labels, limit=None, archived=False))

@@ -14,7 +14,8 @@ from typing import Any
 from muster_msgs import msg as ros
 
 from muster.core.coordinator.base.views import Controls
-from muster.core.coordinator.status.loads import MOST_LOADS, MOST_STORED, LoadRecord
+from muster.core.coordinator.status.loads import LoadRecord
+from muster.core.ledger.loads.retention import MOST_LOOSE
 from muster.core.refusals import code_of
 from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import StationStatus
@@ -47,7 +48,7 @@ def loads_to_msg(loads: Iterable[LoadRecord]) -> ros.LoadArray:
     return ros.LoadArray(loads=list(map(_load, loads)))
 
 
-@lru_cache(maxsize=2 * (MOST_LOADS + MOST_STORED))
+@lru_cache(maxsize=4 * MOST_LOOSE)
 def _load(load: LoadRecord) -> ros.Load:
     history = [
         ros.LoadEvent(

@@ -107,10 +107,8 @@ class Store:
         """Set the runs of other code aside, and bring back those that this code has made."""
         with self._database as database:
             for key, stored, present in (one for one in self._codes() if one[1] != one[2]):
-                moves = (
-                    ('@'.join((key, *(stored or ('',)))), key),
-                    (key, '@'.join((key, *present))),
-                )
+                aside, back = ('@'.join((key, *one)) for one in (stored or present, present))
+                moves = ((aside, key), (key, back)) if stored else ()
                 for table in _TABLES:
                     database.executemany(
                         f'UPDATE OR REPLACE {table} SET key = ? WHERE key = ?', moves

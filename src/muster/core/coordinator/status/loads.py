@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import lru_cache
-from itertools import islice
 
 from muster.core.ledger.loads.history import table_of
 from muster.core.ledger.loads.table import MOST_ENTRIES, LoadRow, LoadTable, Location
@@ -17,8 +16,8 @@ from muster.core.ledger.state import LedgerState
 from muster.core.loads import UNDER_WAY
 
 Holders = frozenset[tuple[str, str]]
-MOST_LOADS, MOST_STORED = 200, 2000
-"""That are shown with their history, and further ones in stations with their last entry. The
+MOST_LOADS = 200
+"""That are shown with their history. All further ones have only their last entry, because the
 leader sends the whole list on every change."""
 
 
@@ -44,12 +43,9 @@ def _in_doubt(ledger: LedgerState, table: LoadTable) -> Iterator[tuple[str, str]
 @lru_cache(maxsize=4)
 def _records(table: LoadTable, version: int, doubted: Holders) -> tuple[LoadRecord, ...]:
     rows = sorted(table.rows.values(), key=_order)
-    stored = (
-        x for x in rows[MOST_LOADS:] if table.containers_of(x)[-1].location == Location.STATION
-    )
     return (
         *(_record(table, row, MOST_ENTRIES, doubted) for row in rows[:MOST_LOADS]),
-        *(_record(table, row, 1, doubted) for row in islice(stored, MOST_STORED)),
+        *(_record(table, row, 1, doubted) for row in rows[MOST_LOADS:]),
     )
 
 

@@ -3,8 +3,8 @@
 
 """Moves the rows of loads that have left the site from the ledger to the archive.
 
-`muster loads` lists the newest 200 loads with their last 20 events, and up to 2,000 more that are
-in stations. A load that has left the site moves to the archive with its task, in the event
+`muster loads` lists the newest 200 loads with their last 20 events, and all others with their last
+one. A load that has left the site moves to the archive with its task, in the event
 `loads_archived`. Nothing reports when a load leaves an ordinary place, so the oldest of those are
 archived once there are more than 2,000.
 """
