@@ -22,6 +22,7 @@ from muster.core.transfer.pacing import TokenBucket
 from muster.core.types import Outcome, TaskResult
 from muster.execution.results import Result, ResultBox
 from muster.models.rollout import older_copies
+from muster.models.rollout.result_shelf import receipt_for
 from muster.ros.base.file_needs import FileNeeds
 from muster.ros.rollout import team_files
 from muster.runtime.storage import reserve
@@ -74,6 +75,11 @@ class Keeper:
                     questions += self.results.heard('b', answer, self.now)
             self.peak = max(self.peak, size_of(self.results.folder.path))
 
+    def fetch(self, file):
+        """Say, as a client does, that it has the whole file."""
+        for _, message in receipt_for(file):
+            assert not self.results.heard('operator', message, self.now)
+
     def make(self, data):
         self.box.put(DONE.task_id, 1, Result({'bar': 2}, {'scan.bin': data}))
         assert self.box.settle(DONE, may_wait=True) is None
@@ -84,6 +90,7 @@ class Keeper:
 @pytest.fixture
 def robot(tmp_path, monkeypatch):
     monkeypatch.setattr(team_files, 'MOST_RESULT_BYTES', BOUND)
+    monkeypatch.setattr(team_files, 'MARGIN_BYTES', 30_000)
     (tmp_path / 'a').mkdir()
     robot = Keeper(tmp_path)
     monkeypatch.setattr(shutil, 'disk_usage', robot.usage)
@@ -113,7 +120,7 @@ def test_an_attempt_fails_if_the_disk_never_answers(robot):
     assert (end.outcome, end.result.files) == (Outcome.TASK_FAILED, ())
 
 
-def test_the_bound_holds_at_all_times_although_the_ledger_names_more(robot):
+def test_fetched_files_keep_the_bound_although_the_ledger_names_more(robot):
     for seed in range(25):
         if seed % 2:
             (file,) = robot.make(content(seed)).result.files
@@ -121,6 +128,7 @@ def test_the_bound_holds_at_all_times_although_the_ledger_names_more(robot):
             file = robot.teammate.add('scan.bin', content(seed))
         robot.needs.results = file, *robot.needs.results
         robot.run(6)
+        robot.fetch(file)
     assert 0.8 * BOUND < robot.peak <= BOUND
     assert all(map(robot.results.has, robot.needs.results[:8]))
     kept = set(robot.results.folder.files.iterdir())
@@ -148,15 +156,40 @@ def test_a_download_that_loses_its_room_leaves_nothing_and_is_made_later(robot):
     assert robot.results.has(file)
 
 
-def test_the_oldest_results_give_way_to_a_growing_log(robot):
+def test_files_that_nobody_has_fetched_outlast_the_bound_and_a_restart(robot):
+    files = [robot.make(content(seed)).result.files[0] for seed in range(15)]
+    robot.start()
+    robot.run(10)
+    assert robot.peak > BOUND and all(map(robot.results.has, files))
+    assert not robot.alerts and not robot.needs.room.is_short
+
+
+def test_only_fetched_results_give_way_and_the_robot_declines_work_until_then(robot):
     robot.room = 350_000
     files = [robot.make(content(seed)).result.files[0] for seed in range(3)]
     robot.needs.results = tuple(reversed(files))
     (robot.data / 'a/log').mkdir()
-    (robot.data / 'a/log/00000001.wal').write_bytes(bytes(2_050_000))
+    (robot.data / 'a/log/00000001.wal').write_bytes(bytes(20_000))
     robot.run(5)
-    assert [robot.results.has(one) for one in files] == [False, True, True]
-    assert robot.alerts[-1].is_active
+    assert all(map(robot.results.has, files))
+    assert robot.needs.room.is_short and robot.alerts[-1].is_active
+    robot.teammate.add('scan.bin', content(1))
+    robot.fetch(files[1])
+    robot.run(60)
+    assert not robot.needs.room.is_short and not robot.alerts[-1].is_active
+    robot.room = 10**7
+    robot.start()
+    robot.run(10)
+    assert [robot.results.has(one) for one in files] == [True, False, True]
+
+
+def test_a_new_result_is_unfetched_although_its_content_was_fetched_before(robot):
+    (file,) = robot.make(content(1)).result.files
+    robot.fetch(file)
+    robot.make(content(1))
+    robot.room = 0
+    robot.run(5)
+    assert robot.results.has(file)
 
 
 def test_an_archive_without_room_still_answers_and_loses_no_record(robot):

@@ -281,9 +281,13 @@ class TeamLink(Link):
 
     def fetch(self, file: ModelFile) -> Job[bytes]:
         from muster.client.ros.files import file_client
+        from muster.models.rollout.result_shelf import receipt_for
 
         with file_client(self._session.node, (yield from self.found()).team) as files:
-            return (yield from files.fetch(file))
+            data = yield from files.fetch(file)
+            files.link.send(receipt_for(file))  # Its holders may now delete it to make room.
+            yield
+            return data
 
     def serve(self, file: ModelFile, data: bytes, holders: set[str]) -> Job[None]:
         from muster.client.ros.files import file_client

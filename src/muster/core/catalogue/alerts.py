@@ -195,10 +195,9 @@ MEMBER_ALERTS = {
         'Finish the [change of files](docs/guides/maintenance.md#changing-skills-tools-and-docks)',
     ),
     'files_unwritable': AlertKind(
-        'The robot cannot store the files of sites or results, or has deleted old results to '
-        'make room for its log',
-        'Free [space](docs/reference/limits.md#disk-space) or replace the disk. Until then, this '
-        "robot's attempts that give files fail",
+        'The robot cannot store the files of sites or results, or its disk is nearly full',
+        'Fetch results, free [space](docs/reference/limits.md#disk-space) or replace the disk. '
+        'Until then, this robot declines work that gives files',
     ),
     'input_incompatible': AlertKind(
         "A node publishes one of the robot's inputs with a type or QoS that cannot be heard",

@@ -195,7 +195,7 @@ class Coordinator:
         self._explainer = TaskExplainer(config, self.ledger, self._performer, self.file_check)
         self._position_alert = PositionAlert(roadmap, self._outbox, config.poll_scale)
         self._site_alerts = SiteAlerts(config, self.ledger, self.sites, self._outbox)
-        self.result_copies = ResultCopies(config.me, self.ledger)
+        self.result_copies = ResultCopies(config.me, self.ledger, config.result_room)
         self._clock = ClockReporter(self._outbox, self.time)
         self._inbox = Inbox(
             config.me,

@@ -20,7 +20,6 @@ from muster.core.types import StorageError
 from muster.models.rollout.folder import ModelFolder, write_whole
 from muster.models.rollout.store import pieces_of
 from muster.models.rollout.weight_exchange import WeightExchange
-from muster.runtime.storage.reserve import EVICTION, spare_bytes
 
 PATIENCE_S = 4.0
 """[s] without a new piece after which a file gives way to the others."""
@@ -98,10 +97,8 @@ class FileShelf(WeightExchange):
         with contextlib.suppress(OSError):  # the next file will say that the disk is broken
             self._trim(most_bytes, age_s)
 
-    def give_way(self) -> bool:
-        """Delete the oldest files if the log is short of room. Returns whether any were."""
-        lacking = -spare_bytes(self.folder.path.parent, EVICTION) if self._bytes else 0
-        return lacking > 0 and self._trim(self._most_bytes, to_free=lacking)
+    def _may_make_room(self, sha256: str) -> bool:
+        return True
 
     def _next_download(self, file: ModelFile) -> Download | None:
         if not self.path(file).exists():
@@ -136,7 +133,7 @@ class FileShelf(WeightExchange):
         most_bytes = min(most_bytes, total - to_free)
         for is_whole, rank, written_at, size, path in found:
             is_stale = not rank and (not is_whole or written_at < now - age_s)
-            if is_stale or total > most_bytes:
+            if is_stale or (total > most_bytes and self._may_make_room(path.stem)):
                 path.unlink(missing_ok=True)
                 if not path.with_suffix('').exists():
                     self._store.delete(path.stem)

@@ -24,7 +24,7 @@ from concurrent.futures import Executor, Future
 
 from muster.core.coordinator.status.result_copies import Keepers
 from muster.core.model_versions import ModelFile
-from muster.models.rollout.file_shelf import FileShelf
+from muster.models.rollout.result_shelf import ResultShelf
 from muster.runtime.storage.archive import FILE_NAME, archived_files
 
 SETTLE_S = 30.0
@@ -36,7 +36,7 @@ SEARCH_S = 3600.0
 class OlderCopies:
     """For the shelf's thread. The archive is read by `reader`; times are steady [s]."""
 
-    def __init__(self, robot: str, shelf: FileShelf, reader: Executor) -> None:
+    def __init__(self, robot: str, shelf: ResultShelf, reader: Executor) -> None:
         self._robot = robot
         self._shelf = shelf
         self._reader = reader
@@ -57,7 +57,8 @@ class OlderCopies:
             self._search = self._reader.submit(self._find_lacking, keepers)
         while self._lacking:
             file, age_s = self._lacking[0]
-            if not (self._shelf.path(file).exists() or file in self._shelf.missing):
+            is_settled = file in self._shelf.missing or self._shelf.is_fetched(file)
+            if not (is_settled or self._shelf.path(file).exists()):
                 return [file]
             self._lacking.popleft()
             with contextlib.suppress(OSError):  # a late copy expires with the first ones

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import deque
 from dataclasses import dataclass, field
 
+from muster.core.coordinator.base.result_room import ResultRoom
 from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.coordinator.status.result_copies import Keepers
 from muster.core.model_versions import ModelFile
@@ -28,5 +29,7 @@ class FileNeeds:
     """For the coordinator."""
     produced: deque[ResultFiles] = field(default_factory=deque)
     """The files that the robot's skills have made, until they are stored."""
+    room: ResultRoom = field(default_factory=ResultRoom)
+    """For the coordinator, which declines work by it."""
     keepers: Keepers | None = None
     """Which robots keep the files of results; None until the robot has a ledger."""

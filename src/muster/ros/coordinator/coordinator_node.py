@@ -118,7 +118,7 @@ class CoordinatorNode(PollingNode):
         """The steps of training that are due, and users' models in the ledger. Any thread."""
         self.trained: deque[ModelTrained] = deque()
         """Steps that have ended, for the next tick. Any thread."""
-        self.files = FileNeeds(produced=authority.results.files)
+        self.files = FileNeeds(produced=authority.results.files, room=config.result_room)
         """What is to be fetched and read, and what has been. Any thread."""
         self.on_sensed: Callable[[], None] = lambda: None
         """Called on the node's thread, as often as the body is looked at."""

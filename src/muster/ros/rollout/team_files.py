@@ -18,9 +18,11 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.model_versions import ModelFile
 from muster.core.transfer.pacing import TokenBucket
+from muster.execution.results import MOST_FILE_BYTES
 from muster.models.rollout.file_shelf import FileShelf
 from muster.models.rollout.folder import ModelFolder
 from muster.models.rollout.older_copies import OlderCopies
+from muster.models.rollout.result_shelf import ResultShelf
 from muster.ros.base.file_needs import FileNeeds
 
 EXPIRE_S = 60.0
@@ -31,6 +33,8 @@ LEAST_AGE_S = 3600.0
 """[s] for which a file stays at least, unless there are too many."""
 MOST_SITE_BYTES, MOST_RESULT_BYTES = 1_500_000_000, 2_000_000_000
 """The first holds all versions that the ledger lists, at the largest size of a world file."""
+MARGIN_BYTES = 2 * MOST_FILE_BYTES
+"""Beside the log's reserve, for the results of work that the robot has already taken."""
 QUIET_S = 10.0
 """[s] without a refusal by the disk after which the alert ends, if there is room again."""
 
@@ -75,7 +79,7 @@ class TeamFiles:
 
     def open(self, budgets: tuple[TokenBucket, TokenBucket]) -> None:
         """Begin to work, within the robot's budgets for receiving and sending."""
-        results = FileShelf(self._folders[1], budgets, MOST_RESULT_BYTES)
+        results = self._results = ResultShelf(self._folders[1], budgets, MOST_RESULT_BYTES)
         self.shelves = FileShelf(self._folders[0], budgets, MOST_SITE_BYTES), results
         self._older = OlderCopies(self._robot, results, self._reader)
         for folder in self._folders:
@@ -96,7 +100,7 @@ class TeamFiles:
 
     def follow(self, now: float) -> None:
         """Store, fetch and read what is needed."""
-        needs, (sites, results) = self._needs, self.shelves
+        needs, sites, results = self._needs, self.shelves[0], self._results
         older = self._older.wanted(needs.keepers, now)
         self._has_results = self._has_results or bool(needs.results or needs.produced or older)
         if not self.is_in_use:
@@ -108,7 +112,8 @@ class TeamFiles:
         self._store_own(sites, results, now)
         sites.want(versions, now)
         self._lacking = [one for one in self._lacking if not results.path(one).exists()]
-        results.want([*self._lacking, *older], now)
+        copies = () if needs.room.is_short else (*self._lacking, *older)
+        results.want([one for one in copies if not results.is_fetched(one)], now)
         self._read_sites(sites, now)
         if now >= self._expires_at:
             self._expires_at = now + EXPIRE_S
@@ -137,15 +142,20 @@ class TeamFiles:
             else:
                 files.failure = ''
 
-    def _watch_disk(self, results: FileShelf, now: float) -> None:
+    def _watch_disk(self, results: ResultShelf, now: float) -> None:
         for shelf in self.shelves:
             if shelf.refusal is not None:
                 self._raise_alert(_unwritable(shelf, shelf.refusal), now)
                 shelf.refusal = None
         with contextlib.suppress(OSError):  # the alert stays
-            if results.give_way():
-                deleted = f'the oldest files in {results.folder.path} were deleted'
-                self._raise_alert(f'{deleted}, because the log needs the space; make room', now)
+            self._needs.room.is_short = self._has_results and not results.give_way(MARGIN_BYTES)
+            if self._needs.room.is_short:
+                self._raise_alert(
+                    f'the disk of {results.folder.path} is nearly full, so the robot declines '
+                    'work that gives files; fetch results with `muster result TASK --save '
+                    'FOLDER`, or make room',
+                    now,
+                )
             if self._troubled_at is not None and now - self._troubled_at > QUIET_S:
                 results.folder.require_room(self._refused_bytes)
                 self._troubled_at, self._refused_bytes = None, 0

@@ -4,11 +4,12 @@
 """The free space that every other store in a robot's data folder leaves to its logs.
 
 Stores stop at different shares of the reserve, so that bulk cannot crowd out what the robot needs
-for its work. Results and models stop first, then old results are deleted, and then the archive,
-the sites and the learning records stop.
+for its work. Results and models stop first, and then the archive, the sites and the learning
+records.
 
-- Results take at most 2 GB, and the oldest make room. They leave the whole reserve free. Without
-  room, the attempt fails and `files_unwritable` is raised.
+- Results leave the whole reserve free. Those that were fetched make room, and also beyond 2 GB.
+  Shortly before the reserve, the robot declines work that gives files and raises
+  `files_unwritable`. An attempt whose files find no room fails.
 - Models and learned weights are the versions in use or on trial, and one for a rollback. They
   leave the whole reserve free. Without room, the roll-out or the step of training fails.
 - Sites take at most 1.5 GB, and leave half of the reserve. Without room, `files_unwritable` is
@@ -29,7 +30,7 @@ from muster.runtime.storage.wal_files import SUFFIX
 
 DISK_SHARE, LEAST_BYTES, MOST_BYTES = 0.05, 16_000_000, 256_000_000
 """The reserve is this share of the disk, within these limits."""
-BULK, EVICTION, ESSENTIAL, CLEAN_UP = 1.0, 0.75, 0.5, 0.25
+BULK, ESSENTIAL, CLEAN_UP = 1.0, 0.5, 0.25
 """The shares of the reserve. The last is for the journal that deleting from the archive needs."""
 
 

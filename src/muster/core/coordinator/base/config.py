@@ -14,6 +14,7 @@ from typing import Literal
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.consensus_bundle import BundleConfig
 from muster.core.allocation.custom import Cost
+from muster.core.coordinator.base.result_room import ResultRoom
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.people import PeopleConfig
@@ -180,6 +181,8 @@ class CoordinatorConfig:
     """The process replaces one that has just crashed, so nobody has switched the robot on."""
     stops: StopKeeper | None = field(default=None, compare=False)
     """The emergency stops that the process knows; set by its driver."""
+    result_room: ResultRoom = field(default_factory=ResultRoom, compare=False)
+    """Whether the disk has room for the files of results; kept up to date by the driver."""
     ended_processes: dict[RobotId, int] = field(default_factory=dict, compare=False)
     """The incarnations of teammates that are known to have ended. Each host has its own."""
     seats: tuple[str, ...] = ()

@@ -258,12 +258,12 @@ class Planner:
         return refusal_for(found) if found is not None else ''
 
     def declines(self, task: Task) -> str:
-        """Why this robot's files rule a task out; empty when they describe it."""
+        """Why this robot's files or its disk rule a task out; empty when they do not."""
         missing = self._unknown.of(task)
-        if not missing:
-            return ''
-        self._declined.add(task.id)
-        return f'{DECLINED}{missing}'
+        reason = f'{DECLINED}{missing}' if missing else self._config.result_room.refusal(task.spec)
+        if reason:
+            self._declined.add(task.id)
+        return reason
 
     def has_declined(self) -> bool:
         """A task is open that this robot has declined: a leader cannot foresee its bids."""

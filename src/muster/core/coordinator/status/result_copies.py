@@ -9,6 +9,7 @@ import hashlib
 from collections.abc import Collection
 from dataclasses import dataclass
 
+from muster.core.coordinator.base.result_room import ResultRoom
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.model_versions import ModelFile
 from muster.core.types import RobotId, TaskId
@@ -45,7 +46,8 @@ class Keepers:
 class ResultCopies:
     """Follows one ledger."""
 
-    def __init__(self, me: RobotId, ledger: Ledger) -> None:
+    def __init__(self, me: RobotId, ledger: Ledger, room: ResultRoom | None = None) -> None:
+        self._room = room or ResultRoom()
         self._me = me
         self._ledger = ledger
         self._files: dict[ModelFile, TaskId] = {}
@@ -57,6 +59,7 @@ class ResultCopies:
         named = [tasks.get(change.task_id) for change in result.changes]
         for task in tasks.values() if result.command is None else named:
             if task is not None and task.result is not None and task.result.files:
+                self._room.learn(task)
                 self._files |= dict.fromkeys(task.result.files, task.id)
                 self._files = dict([*self._files.items()][-MOST_FILES:])
                 self._mine = None
