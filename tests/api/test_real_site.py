@@ -122,5 +122,7 @@ def test_the_picture_of_an_inspection_outlives_the_robot_that_took_it(serve):
         )
         muster(served, 'result', task.id, '--save', str(served.folder / 'saved'))
         assert (served.folder / 'saved' / f'{task.id}.step_1.picture.jpg').read_bytes() == data
+        fetched = f'r[12]/results/fetched/{file.sha256}'
+        wait_for(lambda: len([*served.folder.glob(fetched)]) == 2, 'the marks of both holders')
         with pytest.raises(NotFoundError, match='step_1'):
             by_http.result_file(task.id, '../log')

@@ -14,6 +14,7 @@ from muster.client import OutcomeUnknownError, RefusedError
 from muster.core.stops.keeper import StopKeeper
 from muster.core.stops.table import OpenStop
 from muster.simulation.referees.referee import InvariantViolationError
+from muster.testing import VirtualTeam
 
 CYCLE = step('command', station='press', command='cycle')
 
@@ -53,6 +54,21 @@ def test_a_robot_that_is_off_for_repair_is_named_and_stays_stopped(tmp_path):
         plant.switch_on('r1')
         plant.run(8)
         assert stopped(plant) == ['r1']
+
+
+def test_a_vehicle_that_was_stopped_by_name_needs_its_own_release():
+    with VirtualTeam('mixed') as team:
+        vehicle = team.simulation.fleet.vehicles['agv_1']
+        team.client.estop()
+        assert 'agv_1' in team.client.release_estop().done
+        team.run_until(lambda: not vehicle.is_paused, 5)
+        team.client.estop('agv_1')
+        team.client.estop()
+        assert team.client.release_estop().still_stopped == ('agv_1',)
+        team.run(5)
+        assert vehicle.is_paused and not stopped(team)
+        team.client.release_estop('agv_1')
+        team.run_until(lambda: not vehicle.is_paused, 5)
 
 
 def test_the_command_lists_who_is_still_stopped(tmp_path):

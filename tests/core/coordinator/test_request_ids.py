@@ -5,16 +5,18 @@
 
 from __future__ import annotations
 
+import itertools
 from dataclasses import replace
 
 import pytest
 
 from muster.core.coordinator.leader import oblivion
+from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.ledger import receipts
-from muster.core.ledger.commands import CancelTask, ForgetTasks, SetLane, SubmitTask
+from muster.core.ledger.commands import CancelTask, ForgetTasks, InterruptTask, SetLane, SubmitTask
 from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Cancel, Stop, TaskSpec, TaskState
+from muster.core.types import Cancel, Instant, Stop, TaskSpec, TaskState
 
 from .team import WALL_S, Team, team_at_work, with_task
 
@@ -107,6 +109,30 @@ def test_an_id_is_remembered_for_the_stated_time_through_snapshots() -> None:
         snapshot, ledger = ledger.encode(), Ledger()
         ledger.restore(snapshot)
         assert ledger.apply(first).response.task_id == task_id
+
+
+def test_request_ids_count_while_their_task_is_open_and_for_a_week_afterwards() -> None:
+    ledger, numbers = Ledger(), itertools.count()
+    ledger.apply(SubmitTask('first', TaskSpec(kind='go_to'), 0.0))
+    ledger.apply(InterruptTask('wait', 'task_0001', at=1.0, is_interrupted=True))
+
+    def work_on(day: float) -> None:
+        at = day * DAY_S
+        for _ in range(3000):
+            name = f'order {next(numbers)}'
+            task_id = ledger.apply(SubmitTask(name, TaskSpec(kind='go_to'), at)).response.task_id
+            ledger.apply(CancelTask(f'{name} off', task_id, at))
+        ledger.apply(Oblivion(ledger, WEEK_S).due(Instant(steady=at, node=at + 3600)))
+
+    for day in (0.1, 10):
+        work_on(day)
+    assert ledger.answer_to('first').task_id == ledger.answer_to('wait').task_id == 'task_0001'
+    ledger.apply(CancelTask('off', 'task_0001', 11 * DAY_S))
+    for day in (11, 17.9):
+        work_on(day)
+    assert 'task_0001' not in ledger.tasks and ledger.answer_to('first').task_id == 'task_0001'
+    work_on(30)
+    assert ledger.answer_to('first') is None
 
 
 def test_a_flood_of_lane_requests_is_bounded_and_displaces_no_task() -> None:

@@ -81,7 +81,7 @@ def _roots(package: str) -> list[Path]:
         spec = find_spec(package)
     except (ImportError, ValueError):
         return []
-    places = (spec.submodule_search_locations or [spec.origin]) if spec else ()
+    places = (spec.submodule_search_locations or [spec.origin or '']) if spec else ()
     return [Path(one) for one in places if one]
 
 

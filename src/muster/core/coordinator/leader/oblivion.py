@@ -56,4 +56,11 @@ class Oblivion:
         old = long_over(ledger, KEPT, before)
         if (len(old) < WORTH and not has_surplus) or any(task.id in awaited for task in old):
             return None
-        return ForgetTasks(KEPT, before, now.node, self._request_memory_s)
+        return ForgetTasks(KEPT, before, now.node, self._remember_s(now))
+
+    def _remember_s(self, now: Instant) -> float:
+        """Receipts expire by age, so all stay that may be about an open task."""
+        if not self._request_memory_s:
+            return 0.0
+        oldest = min((one.submitted_at for one in self._ledger.open_tasks()), default=now.node)
+        return self._request_memory_s + max(now.node - oldest, 0.0)
