@@ -1,8 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A ROS peer that misbehaves on request: it drops requests, is discovered late, has a second
-leader, or offers only the emergency stop of release 0.1. The fixture `start` runs it.
+"""A ROS peer that misbehaves on request: it drops requests, is discovered late, or has a second
+leader. The fixture `start` runs it.
 
 It publishes fixed views and has no ledger. What requests do is tested on a team in virtual time.
 """
@@ -19,7 +19,6 @@ from diagnostic_msgs.msg import DiagnosticArray
 from muster_msgs import msg as ros
 from muster_msgs.srv import ExplainTask
 from rclpy.node import Node
-from std_srvs.srv import SetBool
 
 from muster.client.ros.ros_session import RosSession
 from muster.core.allocation.account import Account, Offer, encode_account
@@ -115,8 +114,8 @@ class ScriptedPeer:
         }
         node.create_subscription(ros.TaskRequest, names.TASK_REQUESTS, self._hear, qos.REQUESTS)
         node.create_timer(0.1, self._tell)
-        for robot in ROBOTS:
-            node.create_service(SetBool, f'/{robot}/{names.ESTOP}', self._stop)
+        self._stopped = publish(ros.EstopResponse, names.TEAM_ESTOP_RESPONSES, qos.INBOX)
+        node.create_subscription(ros.EstopRequest, names.TEAM_ESTOP, self._stop, qos.INBOX)
         for robot in explains.split():
             node.create_service(
                 ExplainTask, f'/{robot}/{names.EXPLAIN_TASK}', partial(self._explain, robot)
@@ -134,9 +133,10 @@ class ScriptedPeer:
 
         self._node.create_timer(0.1, look)
 
-    def _stop(self, request: SetBool.Request, response: SetBool.Response) -> SetBool.Response:
-        response.success = True
-        return response
+    def _stop(self, request: ros.EstopRequest) -> None:
+        for robot in {*ROBOTS} & {*(request.robots or ROBOTS)}:
+            answer = {'request_id': request.request_id, 'robot': robot, 'roster': [*ROBOTS]}
+            self._stopped.publish(ros.EstopResponse(**answer, success=True))
 
     def _explain(
         self, robot: str, request: ExplainTask.Request, response: ExplainTask.Response

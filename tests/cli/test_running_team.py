@@ -17,16 +17,10 @@ from urllib.parse import urlsplit
 import msgspec
 import pytest
 from dashboard.certificates import certificate_for
-from muster_msgs.msg import Event
 from tests.waiting import wait_until
 
-from muster.cli.arguments.options import account
 from muster.client.exits import ExitCode
-from muster.client.ros.live_runs import team_environment
-from muster.client.ros.ros_session import RosSession
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
-from muster.ros.base import qos
-from muster.ros.base.names import TEAM_EVENTS
 from muster.runtime.access.key_file import write_keys
 
 from .conftest import Shell
@@ -234,26 +228,6 @@ def test_robots_are_stopped_one_by_one_and_the_silent_are_named(start):
     result = muster('estop', 'g1_2', 'g1_9', '--release', '--timeout', '12')
     assert (result.returncode, result.stdout) == (4, 'g1_2: released\n')
     assert result.stderr.endswith('muster: g1_9 has not answered: it may still move\n')
-
-
-def test_the_events_say_who_stopped_a_robot_and_when_by_the_team_s_time(
-    start, tmp_path, monkeypatch
-):
-    muster = start('--now', '1000')
-    monkeypatch.setenv('XDG_RUNTIME_DIR', str(tmp_path))
-    told, moments = [], []
-
-    def hear(event: Event) -> None:
-        told.append((event.kind, event.subject, json.loads(event.data)['by']))
-        moments.append(event.stamp.sec)
-
-    with RosSession('listener', team_environment()) as session:
-        session.node.create_subscription(Event, TEAM_EVENTS, hear, qos.NEW_EVENTS)
-        for kind, order in {'robot_stopped': (), 'robot_released': ('--release',)}.items():
-            with muster.begin('estop', 'g1_2', *order):
-                session.spin_until(lambda kind=kind: (kind, 'g1_2', account()) in told, 30)
-            assert told.pop() == (kind, 'g1_2', account())
-    assert 1000 <= min(moments) <= max(moments) < 2000
 
 
 @pytest.mark.slow

@@ -41,7 +41,7 @@ def test_the_next_task_gets_no_longer_lease(tmp_path):
         team.run_until(lambda: team.pose('r1').x > 4)
         second = team.client.submit('hold', ['middle'], duration_s=30, robot='r1')
         robot = team.simulation.robots['r1'].coordinator
-        team.is_dead = lambda at: in_band(at) and robot.attempt[0] == second.id
+        team.is_dead = lambda at: in_band(at) and robot.floor.attempt[0] == second.id
         team.run_until(lambda: team.is_offline('r1'))
         team.cut.add('r1')
         team.run(3.2)

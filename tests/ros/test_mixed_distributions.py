@@ -9,7 +9,6 @@ from types import SimpleNamespace
 import pytest
 from geometry_msgs.msg import Twist
 
-from muster.client.ros.brakes import Brakes
 from muster.client.ros.meant_team import MeantTeam
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Requester
@@ -83,13 +82,6 @@ def test_an_evacuation_does_not_wait_for_what_a_signature_needs():
     Requester(graph, desk, observer=SimpleNamespace(is_current=False)).work()
     assert graph.sent == [PLAIN]
     assert [one.request.request_id for one in desk.due(0.0)] == ['hold']
-
-
-def test_only_a_robot_without_the_stop_topic_is_called_by_its_service():
-    graph = Graph()
-    graph.add_process(writes=['/new/status', names.TEAM_ESTOP_RESPONSES])
-    graph.add_process(writes=['/old/status'])
-    assert Brakes(graph).uses_topic('new') and not Brakes(graph).uses_topic('old')
 
 
 def test_an_observer_does_not_take_the_velocities_from_the_driver():

@@ -75,7 +75,7 @@ def test_what_one_team_is_told_the_other_does_not_hear(
     assert not inquiry.answer.found, 'the other team has a task of that name'
 
     brakes = Brakes(wire.node)
-    until(lambda: brakes.look() or brakes.client_of('r1'), 'the brake')
+    until(lambda: brakes.look() or 'r1' in brakes.robots, 'the brake')
     assert not [robot for robot in brakes.robots if 'site_b' in robot]
     pull = Pull(brakes, is_pulled=True, by='alice')
     until(lambda: pull.ask(['r1']) or pull.done, 'stopped')

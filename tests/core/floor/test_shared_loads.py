@@ -123,7 +123,6 @@ def test_only_partners_whose_load_is_not_reported_are_left_to_their_skill(
         (8, 25, (Carrying.TAKES_FAR_END, Carrying.TAKES_NEAR_END)),
         (4.5, 25, (Carrying.AWAITS_PARTNER, Carrying.TAKES_FAR_END)),
         (0, 25, (Carrying.AWAITS_PARTNER, Carrying.WAITS)),
-        (0, 0, (Carrying.UNMANAGED, Carrying.WAITS)),
     ],
 )
 def test_partners_that_block_each_other_change_ends(goal, radius_cm, told):

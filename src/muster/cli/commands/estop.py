@@ -21,19 +21,11 @@ from muster.client.exits import NoTeamError, OutcomeUnknownError, RefusedError
 from muster.client.unconfirmed import commit_text, still_stopped_advice
 
 if TYPE_CHECKING:
-    from muster.client.ros.brakes import Brakes, Pull
-    from muster.client.ros.ros_session import RosSession
+    from muster.client.ros.brakes import Pull
     from muster.client.transport import StopReport
 
 QUIET_S = 1.5
 """[s] without a new robot after which all are taken to be found, unless the roster is known."""
-HEARING_S = 5.0
-"""[s] within which those who listen to the team's events are found, and its time is heard. Robots
-have stopped before."""
-ACK_S = 5.0
-"""[s] in which those know of it; some say so only every three seconds."""
-TELLINGS = 2
-"""Where the computer is so busy that somebody was found too late, all are told once more."""
 
 
 @click.command()
@@ -109,8 +101,6 @@ def estop(
         _tell_outcome(pull, release, as_json)
         if pull.silent and (hint := session.reach_hint()):
             echo(hint.strip(), err=True)
-        if pull.unrecorded:
-            _record(session, brakes, pull)
         _raise_troubles(pull)
 
 
@@ -134,20 +124,6 @@ def _raise_troubles(outcome: Pull | StopReport) -> None:
     if outcome.troubles:
         failure = OutcomeUnknownError if outcome.silent or not outcome.refused else RefusedError
         raise failure('\n'.join(outcome.troubles))
-
-
-def _record(session: RosSession, brakes: Brakes, pull: Pull) -> None:
-    """Publish the events of robots that do not record who stopped them."""
-    from muster.cli.client.team_clock import TeamClock
-
-    clock, notices = TeamClock(session.node), brakes.notices
-    now = None
-    for _ in range(TELLINGS):
-        session.spin_until(lambda: notices.is_heard() and clock.now is not None, HEARING_S)
-        now = now or clock.now
-        pull.tell(now)
-        if notices.wait_until_told(ACK_S):
-            break
 
 
 def _tell_delay(pull: Pull, left_s: float) -> None:

@@ -37,7 +37,6 @@ class _Source:
     alerts: dict[str, Record] = field(default_factory=dict)
     process: object = None
     reported_at: float = float('-inf')
-    listed_at: float = float('-inf')
     heard_at: float = float('-inf')
     """[s] steady times of its newest status, list of active alerts, and message of any kind."""
     is_silent: bool = False
@@ -77,7 +76,6 @@ class ActiveAlerts:
         """Take in a robot's alert. One without a code lists all that are active."""
         source, code = self._source(record.robot), record.data['code']
         if not code:
-            source.listed_at = record.steady
             for ended in sorted(source.alerts.keys() - set(record.detail.split())):
                 self._end(source.alerts.pop(ended), RESTARTED, record.steady)
         elif record.kind == ALERT_RAISED:
@@ -104,17 +102,8 @@ class ActiveAlerts:
         return listed.alerts[code].by_subject if listed and code in listed.alerts else ()
 
     def hear_status(self, robot: RobotId, process: object, at: float, steady: float) -> None:
-        """Take in that a robot has reported; `process` tells its processes apart.
-
-        Robots of release 0.2 and older list no alerts when they start, so their restart is
-        inferred: another process reports after a gap, which two namesakes would not leave.
-        """
+        """Take in that a robot has reported; `process` tells its processes apart."""
         source, self._at = self._source(robot), at
-        is_restart = process != source.process and steady - source.reported_at > 2 * STATUS_S
-        if is_restart and source.process is not None and source.listed_at < source.reported_at:
-            for code, alert in list(source.alerts.items()):
-                if alert.steady <= source.reported_at + STATUS_S or code == 'internal_error':
-                    self._end(source.alerts.pop(code), RESTARTED, steady)
         source.process, source.reported_at = process, steady
         self._note_life(source, steady)
 

@@ -4,9 +4,8 @@
 """Stops and releases robots, without a leader.
 
 One message reaches all robots, so none has to be found first. Each answers for itself and names
-the members that it knows: whoever has not answered may still move. Robots of release 0.1 have only
-their `estop` service and record nothing, so they are called, and their events are published from
-here. Few modules are imported, because a stop is urgent.
+the members that it knows: whoever has not answered may still move. Few modules are imported,
+because a stop is urgent.
 """
 
 from __future__ import annotations
@@ -18,13 +17,11 @@ import uuid
 import weakref
 from array import array
 from collections.abc import Iterable
-from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 from muster_msgs.msg import EstopRequest, EstopResponse
 from rclpy.node import Node
-from std_srvs.srv import SetBool
 
 from muster.client.identity import account
 from muster.client.unconfirmed import unconfirmed_text
@@ -38,10 +35,9 @@ from muster.core.stops.requests import (
     ReleaseAge,
     still_stopped_in,
 )
-from muster.core.types import ConfigurationError, RequestId, RobotId, Severity
+from muster.core.types import ConfigurationError, RequestId, RobotId
 from muster.ros.base import qos
 from muster.ros.base.names import (
-    ESTOP,
     STATUS,
     TEAM_ESTOP,
     TEAM_ESTOP_RESPONSES,
@@ -49,20 +45,11 @@ from muster.ros.base.names import (
     of_team,
     owner_of,
 )
-from muster.ros.base.nodes import also_publishes, is_named
-
-if TYPE_CHECKING:
-    from muster.ros.base.notice_board import NoticeBoard
 
 REPEAT_S = 0.04
 """[s] between copies of a request; the topic is best effort."""
-RETRY_S = 0.5
-"""[s] between calls of a robot's service."""
-SERVICE_AFTER_S = 0.3
-"""[s] that a robot has to answer on the topic before its service is called."""
 BOUNDS_AFTER_S = 0.5
 """[s] of an unfinished stop after which members are asked who may move without radio."""
-_KIND = 'std_srvs/srv/SetBool'
 _STATUS_KIND = 'muster_msgs/msg/RobotStatus'
 
 
@@ -77,7 +64,6 @@ class Brakes:
     def __init__(self, node: Node) -> None:
         self._node = node
         self._robots: set[RobotId] = set()
-        self._clients: dict[RobotId, Any] = {}
         self._bounds: _Bounds | None = None
         self.stops = 0
         """Stops begun here."""
@@ -87,13 +73,6 @@ class Brakes:
         self._responses = node.create_subscription(
             EstopResponse, of_team(node, TEAM_ESTOP_RESPONSES), self._hear, qos.INBOX
         )
-
-    @cached_property
-    def notices(self) -> NoticeBoard:
-        """Publishes the events of robots that do not record their stops."""
-        from muster.ros.base.notice_board import NoticeBoard
-
-        return NoticeBoard(self._node)
 
     @property
     def robots(self) -> frozenset[RobotId]:
@@ -107,11 +86,6 @@ class Brakes:
             if topic == STATUS and _STATUS_KIND in kinds and robot:
                 # A listener's subscription outlasts a witness that was switched off.
                 self._robots.update([robot] if self._node.count_publishers(name) else ())
-        for name, kinds in self._node.get_service_names_and_types():
-            robot, service = owner_of(self._node, name)
-            if service == ESTOP and _KIND in kinds and robot and robot not in self._clients:
-                self._robots.add(robot)
-                self._clients[robot] = self._node.create_client(SetBool, name)
 
     def motion_bounds(self) -> dict[RobotId, MotionBound]:
         """By the newest ledger of any member. The first call only begins to listen."""
@@ -128,22 +102,6 @@ class Brakes:
             told = msgspec.json.decode(message.data, type=_Bounds)
             if self._bounds is None or told.log_index >= self._bounds.log_index:
                 self._bounds = told
-
-    def client_of(self, robot: RobotId) -> Any:
-        """The client of a robot that would hear a call now; None for others."""
-        client = self._clients.get(robot)
-        return client if client is not None and client.service_is_ready() else None
-
-    def uses_topic(self, robot: RobotId) -> bool:
-        """Whether discovery shows that a robot answers on the topic."""
-        namespace = of_team(self._node, f'/{robot}')
-        publishers = self._node.get_publishers_info_by_topic(self._responses.topic_name)
-        return any(
-            one.node_namespace == namespace
-            if is_named(one)
-            else also_publishes(self._node, one, f'{namespace}/{STATUS}')
-            for one in publishers
-        )
 
     def _hear(self, response: EstopResponse) -> None:
         if (pull := self.pulls.get(response.request_id)) is not None:
@@ -174,8 +132,6 @@ class Pull:
         """Those that have not, and why."""
         self._still_stopped: dict[RobotId, list[RobotId]] = {}
         """Whom each robot knows to be stopped by name, after a release of all."""
-        self.unrecorded: set[RobotId] = set()
-        """Those that have done it through their service, which does not tell them who asked."""
         self.is_committed: bool | None = False if is_pulled else None
         """A member has said that the team's ledger has the stop. None for a release."""
         self._answered_at = math.inf
@@ -190,7 +146,6 @@ class Pull:
         self._began_at = time.monotonic()
         self.age = ReleaseAge(self._began_at)
         self._sent_at = -math.inf
-        self._call_at: dict[RobotId, float] = {}
         brakes.stops += is_pulled
         self._stops = brakes.stops
         brakes.pulls[self._request_id] = self
@@ -210,8 +165,6 @@ class Pull:
         if now - self._sent_at >= REPEAT_S:
             self._sent_at = now
             self._publish()
-            for robot in sorted(self.silent - self._signed.keys()):
-                self._call(robot, now)
 
     def _expect(self, robots: Iterable[RobotId]) -> None:
         self.silent |= {*robots} - self.done.keys() - self.refused.keys()
@@ -269,24 +222,6 @@ class Pull:
             signature=array('B', key.sign(release_content(robot, challenge, request_id))),
         )
 
-    def _call(self, robot: RobotId, now: float) -> None:
-        if self._is_for_all and not self._is_pulled:
-            return  # The service would release the robot by name.
-        client = self._brakes.client_of(robot)
-        if client is None or now < self._call_at.setdefault(robot, now + SERVICE_AFTER_S):
-            return
-        self._call_at[robot] = now + RETRY_S
-        if not self._brakes.uses_topic(robot):
-            future = client.call_async(SetBool.Request(data=self._is_pulled))
-            future.add_done_callback(partial(self._answered, robot))
-
-    def _answered(self, robot: RobotId, future: Any) -> None:
-        response = future.result()
-        if robot in self.silent and robot not in self._signed:
-            self._settle(robot, response.success, response.message)
-            if response.success:
-                self.unrecorded.add(robot)
-
     def _settle(self, robot: RobotId, is_done: bool, message: str) -> None:
         self.silent.discard(robot)
         self._answered_at = time.monotonic()
@@ -300,25 +235,6 @@ class Pull:
         lists = self._still_stopped
         named = {robot for some in lists.values() for robot in some}
         return tuple(x for x in sorted(named) if x not in self.done or x in lists.get(x, ()))
-
-    def tell(self, now: float | None) -> None:
-        """Have the team's events say who did this to the `unrecorded` robots.
-
-        Parameters
-        ----------
-        now : [s] the team's time; None where nobody has told it: that of this computer is taken.
-        """
-        from muster.core.coordinator.base.effects import Report
-        from muster.ros.base.conversions import time_to_msg
-
-        asked = {'by': self._by}
-        for robot in sorted(self.unrecorded):
-            report = (
-                Report('robot_stopped', Severity.WARNING, subject=robot, data=asked)
-                if self._is_pulled
-                else Report('robot_released', subject=robot, data=asked)
-            )
-            self._brakes.notices.tell(report, stamp=None if now is None else time_to_msg(now))
 
     @property
     def knows_roster(self) -> bool:

@@ -105,8 +105,6 @@ def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) 
         link.stops_under_way -= 1
     if not pull.is_begun:
         raise NoTeamError('no robot was found; robots that are there may still move')
-    if pull.unrecorded:
-        pull.tell(link.now if link.observer.team else None)
     return StopReport(
         done=tuple(sorted(pull.done.keys() - pull.still_stopped)),
         refused=dict(pull.refused),

@@ -107,7 +107,6 @@ class Follower:
         link.observer.hear_records(self._hear)
         node = link.session.node
         self._injector = Injector(node)
-        _ = link.brakes.notices  # listeners must discover it before it is used
         self._was_led = False
         self._metrics.begin()
         models = self._metrics.models

@@ -54,8 +54,6 @@ CAMERA_GRACE_S = 30.0
 """[s] Likewise for a camera ladder, which needs time to change its rung or to restart a model."""
 SAME_VIEW_M, SAME_VIEW_RAD = 0.3, 0.3
 """Within which a robot still stands where it took a picture."""
-UNSTATED_RAD = 0.3
-"""To either side of the heading: the view of a camera that states none, as those of 0.6.0."""
 GLANCE_S = 3.0
 """[s] for which a robot may creep ahead over seen floor while its cameras look elsewhere."""
 CAMERA_MISSES = 2
@@ -190,7 +188,7 @@ class Detections:
         content: object = None,
         sender: str = '',
     ) -> None:
-        """Take the bodies that `NEIGHBOURS` or `PEOPLE` reports, or a `CAMERA` without a view.
+        """Take the bodies that `NEIGHBOURS` or `PEOPLE` reports.
 
         Parameters
         ----------
@@ -199,11 +197,6 @@ class Detections:
         sender : tells the drivers on one topic apart; empty where that is not possible.
         """
         now, watch, seen = self._setup.time(), self.watches[source], tuple(poses)
-        if source == CAMERA and is_relative:
-            people = tuple(SeenPerson(complex(at.x, at.y)) for at in seen)
-            floor = sector(UNSTATED_RAD, self._around.people.sight_m)
-            self.hear_camera(PeopleReading('', people, floor), stamp_s, sent_s)
-            return
         if source == NEIGHBOURS:
             self.neighbours_at = now
         news = content or seen, now, stamp_s, self._odometry.clocks(now), sent_s

@@ -32,10 +32,9 @@ def carrying_of(walker: Walker, walkers: Mapping[RobotId, Walker]) -> Carrying:
         return Carrying.TAKES_NEAR_END
     if any(_barred_m(mate, walker) >= 0.0 for mate in mates):  # Both have chosen the same end.
         return Carrying.TAKES_FAR_END
-    if any(x.path and x.request.radius_cm and not (x.request.load or x.is_silent) for x in mates):
+    if any(x.path and not (x.request.load or x.is_silent) for x in mates):
         return Carrying.AWAITS_PARTNER
-    # A robot of release 0.3 reports no radius, and will never report its load.
-    return Carrying.WAITS if all(one.request.radius_cm for one in mates) else Carrying.UNMANAGED
+    return Carrying.WAITS
 
 
 def _barred_m(ready: Walker, mate: Walker) -> float:
