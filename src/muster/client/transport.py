@@ -61,7 +61,7 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True):
     id: str = ''
     """Made of the code and the subject, so it is the same under every leader."""
     subject: str = ''
-    """The name of what it is about; empty if a leader of release 0.4 or older raised it."""
+    """The name of what it is about."""
     subject_kind: str = ''
     """robot, vehicle, task, door, lift, obstacle, lane, area, webhook or team."""
     since: float = 0.0
@@ -160,7 +160,7 @@ class StopReport(msgspec.Struct, frozen=True, kw_only=True):
     """The silent robots that may move without radio, with their bounds."""
     is_committed: bool | None = None
     """The team's ledger has the stop, so an absent robot learns of it before it may work again.
-    None for a release, and from a server of release 0.5 or older."""
+    None for a release."""
     still_stopped: tuple[RobotId, ...] = ()
     """After a release of all: the robots that are stopped by name, and need their own release."""
 

@@ -236,7 +236,7 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     sites: SiteHistory | None = None
     vehicles: tuple[VehicleView, ...] = ()
     alerts: tuple[OpenAlert, ...] | None = None
-    """Those of the leader; None from a leader of release 0.4 or older."""
+    """Those of the leader; None until it has told them."""
     without_radio: dict[RobotId, MotionBound] = {}
     """How each robot may move while it hears no stop. Those with an `area` are crossing it."""
     is_shut_down: bool = False

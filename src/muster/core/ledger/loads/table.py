@@ -82,7 +82,7 @@ class LoadRecord(msgspec.Struct, frozen=True):
 
     @property
     def whereabouts(self) -> str:
-        """Where it is and what it holds, in words. Empty from a team of release 0.5."""
+        """Where it is and what it holds, in words."""
         alone, before_holder = _WORDS.get(self.location, (self.location, self.location))
         words = f'{before_holder} {self.holder}' if self.holder else alone
         return f'{words}, with {", ".join(self.contents)}' if self.contents else words
