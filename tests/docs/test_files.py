@@ -63,7 +63,7 @@ def test_the_wait_before_work_is_given_away_is_the_one_stated() -> None:
     times = team.coordination
     formula = (
         f'{times.lease_s} x {1 + times.clock_drift} / '
-        f'{1 - times.clock_drift} + {times.lease_grace_s} = {wait:.1f} s'
+        f'{1 - times.clock_drift} + {team.stopping_s:g} = {wait:.1f} s'
     )
     assert formula in ' '.join((DOCS / 'design/leases.md').read_text(encoding='utf-8').split())
     assert f'{wait:.1f} s' in (DOCS / 'guides/limits.md').read_text(encoding='utf-8')

@@ -294,7 +294,7 @@ class HostedTeam:
         self.until(self.is_whole, 'a whole team')
         self.until(lambda: all(task.state.is_final for task in self._tasks), 'no open work')
         team, _ = read_team(self.team_file)
-        reaward_s, award_s = progress_bounds(team.coordination)
+        reaward_s, award_s = progress_bounds(team.coordination, team.stopping_s)
         self.record.note_ledger(self._tasks, lambda spec: self.names)
         bounds = ProgressBounds(
             self.names, team.coordination.schedule_capacity, reaward_s + SLACK_S, award_s + SLACK_S
@@ -416,6 +416,7 @@ class HostedTeam:
                 for name, x in zip(self.names, PLACES.values(), strict=False)
             )
             + 'skills:\n  go_to: {requires: [walk], stops: [1, 8]}\n'
+            'body: {radius_m: 0.25, deceleration: 0.8}\n'
             # The hall has one lane, so teammates have to pass a silent robot.
             'coordination: {timing: wifi, dead_spot_m: 0}\n'
         )

@@ -48,6 +48,7 @@ def test_absent_computers_cost_a_live_peer_no_message_and_no_time(tmp_path):
         'team': 'lab',
         'world': 'warehouse',
         'network': 'subnet',
+        'body': {'radius_m': 0.25, 'deceleration': 0.8},
         'trusted_network': True,
         'skills': {'go_to': {}},
     }

@@ -37,6 +37,7 @@ TEAM = """
 team: lab
 world: hall.yaml
 network: subnet
+body: {radius_m: 0.25, deceleration: 0.8}
 trusted_network: true
 robots:
   - {name: r1, start: [0, 0, 0], capabilities: [walk], address: 10.83.0.1, interface: eth0}

@@ -39,6 +39,7 @@ TEAM = """
 team: site
 world: hall.yaml
 network: subnet
+body: {radius_m: 0.25, deceleration: 0.8}
 trusted_network: true
 robots:
   - {name: r1, start: [-0.5, 0, 0], address: 10.83.0.1}

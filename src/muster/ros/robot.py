@@ -53,6 +53,7 @@ from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.local_time import site_file
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import Team, read_team
+from muster.runtime.files.yaml_file import file_error
 from muster.runtime.processes.dds_profile import (
     address_watch,
     local_limits,
@@ -69,6 +70,7 @@ from muster.runtime.stop_file import StopFile
 from muster.runtime.stray_data import take_strays
 from muster.runtime.team_keys import missing_keys, path_of
 from muster.sites.place_kinds import require_known_kinds
+from muster.sites.unstated_bounds import unbounded_policies, unstated_body
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -127,6 +129,9 @@ class Robot:
         faults = read_health(health_file, config.profile.capabilities)
         capabilities = config.profile.capabilities
         mappings = {} if is_witness else call_mappings(team_file, team_model, robot, capabilities)
+        entry = None if is_witness else team_model.robot(robot)
+        if entry and (mistakes := list(unbounded_policies(team_model, entry, team_file.parent))):
+            raise file_error(team_file, mistakes)
         policies = {} if is_witness else policy_skills(team_file, team_model, capabilities)
         if problem := missing_keys(team_model, team_file) or exposure(team_model, os.environ):
             raise ConfigurationError(problem)
@@ -247,6 +252,8 @@ class Robot:
                 "without a node's name"
             )
         self._skills.expect_inputs(team_model, team_file, robot, self._coordinator)
+        if entry and not unsafe and self._simulated_now() is None:
+            unsafe = unstated_body(team_model, entry)
         if unsafe:
             self._skills.keep_unfit(unsafe)
         if interfaces is not None:

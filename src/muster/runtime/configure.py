@@ -78,7 +78,7 @@ def coordinator_config(
             election_max_s=times.election_max_s,
             clock_drift=times.clock_drift,
         ),
-        membership=_membership(times),
+        membership=_membership(team),
         motion=_motion(team.motion),
         auction=_auction(times, team.allocation),
         docks=world.docks(),
@@ -143,7 +143,7 @@ def upper_groups(team: Team, newcomer: RobotId = '') -> tuple[UpperGroup, ...]:
     squads: dict[GroupId, tuple[RobotId, ...]] = {}
     for name, squad in team.member_squads().items():
         squads[squad] = (*squads.get(squad, ()), name)
-    times = _membership(team.coordination)
+    times = _membership(team)
     between = team.between_squads
     of_units = replace(
         times,
@@ -208,13 +208,15 @@ def _quantities(team: Team) -> dict[RobotId, dict[str, float]]:
     return {entry.name: entry.quantities for entry in team.robots}
 
 
-def _membership(times: Coordination) -> MembershipConfig:
+def _membership(team: Team) -> MembershipConfig:
+    times = team.coordination
     return MembershipConfig(
         report_s=times.report_s,
         detection_s=times.detection_s,
         lease_s=times.lease_s,
         clock_drift=times.clock_drift,
         grace_s=times.lease_grace_s,
+        stopping_s=team.stopping_s,
         seat_patience_s=times.seat_patience_s,
         voters=times.voters,
     )

@@ -297,7 +297,8 @@ MEMBER_ALERTS = {
         'Check the sensor and its driver',
     ),
     'setting_ignored': AlertKind(
-        'No node takes a ROS parameter that resembles a safety setting, so the robot is unfit',
+        'No node takes a ROS parameter that resembles a safety setting, or the team file lacks a '
+        'bound of this real body, so the robot is unfit',
         'Correct the name or key as the alert says, and restart the robot',
     ),
     'shut_down': AlertKind(

@@ -32,9 +32,11 @@ class MembershipConfig:
     clock_drift: float = 0.01
     """Most by which the rates of two robots' steady clocks may differ."""
     grace_s: float = 0.6
-    """The time that a body needs to come to a stop, even if the process that commands it has died:
-    more than the bodies' command timeout. The leader adds it to its wait, and a robot that has
-    restarted is silent for as long before it takes part again."""
+    """The time in which a body drops its last command, even if the process that commands it has
+    died: more than the bodies' command timeout."""
+    stopping_s: float = 0.0
+    """From the last command until the worst body stands. Only the robot that waits goes by it, so
+    robots do not compare it."""
     seat_patience_s: float = 30.0
     """Silence after which a robot's vote may go to another. Smaller: the next loss is survived
     sooner; a robot that is restarted has to earn its vote again."""
@@ -97,7 +99,13 @@ class MembershipConfig:
     def outlasting(self, lease_s: float) -> float:
         """Return the wait [s] after which a body with some lease has stopped, on any clocks."""
         slack = (1.0 + self.clock_drift) / (1.0 - self.clock_drift)
-        return lease_s * slack + self.grace_s
+        return lease_s * slack + self.halt_s
+
+    @property
+    def halt_s(self) -> float:
+        """From the end of a robot's authority until its body stands. The leader adds it to its
+        wait, and a robot that has restarted is silent for as long before it takes part again."""
+        return max(self.grace_s, self.stopping_s)
 
     @property
     def authority_s(self) -> float:

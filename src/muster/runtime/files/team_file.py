@@ -21,7 +21,7 @@ from pydantic import AfterValidator, ConfigDict, Field, model_validator
 
 from muster.core.allocation.config import AUCTION
 from muster.core.floor.config import FloorConfig
-from muster.core.floor.people import PeopleConfig
+from muster.core.floor.people import USUAL_TOP_SPEED, PeopleConfig
 from muster.core.hierarchy.base.plan import MOST_UNITS, voters_above
 from muster.core.membership.config import Voters
 from muster.core.progress.recovery import (
@@ -350,7 +350,8 @@ class Coordination(Strict):
     """[1] Bound on the rate error of steady clocks. Invariant I1 depends on it."""
     lease_grace_s: float = Field(default=0.6, gt=0)
     """Time in which a body must drop its last command and brake. muster's own bodies do so after
-    half of it, at most 0.5 s. Invariant I1 depends on it."""
+    half of it, at most 0.5 s. Work also waits for the stopping time that follows from `body`.
+    Invariant I1 depends on it."""
     seat_patience_s: float = Field(default=30.0, gt=0)
     """Silence after which a voter may be replaced. Smaller: fault tolerance recovers sooner, but
     restarting robots lose their vote."""
@@ -739,6 +740,15 @@ class Team(Strict):
             body['radius_m'] = radius_of(robot.amounts, self.body.radius_m)
         return FloorConfig(**body)
 
+    @property
+    def stopping_s(self) -> float:
+        """From the last command until the fastest robot stands, by the bounds under `body`."""
+        speeds = (
+            one.max_speed or max(USUAL_TOP_SPEED, TOP_OVER_MEAN * self.motion_of(one).speed)
+            for one in self.robots
+        )
+        return self.body.reaction_s + max(speeds, default=0.0) / self.body.deceleration
+
     def ladders_of(self, robot: RobotEntry | str) -> tuple[str, ...]:
         """The ladder files of a robot, given by its entry or its name, as the file writes them."""
         if isinstance(robot, str) and self.is_witness(robot):
@@ -803,6 +813,7 @@ def with_models(team: Team, path: Path) -> Team:
     """The team of a file, in which each robot has the size and the battery of its model unless it
     states its own. Raises ConfigurationError if a model file cannot be read."""
     robots, read = list(team.robots), cache(read_model)
+    decelerations = []
     for number, robot in enumerate(team.robots):
         if robot.model in SHIPPED_MODELS:
             continue
@@ -811,12 +822,19 @@ def with_models(team: Team, path: Path) -> Team:
         except ConfigurationError as error:
             raise file_error(path, [f'robots[{number}].model: {error}']) from error
         model, _ = read(str(found))
+        decelerations.append(model.deceleration)
         size = model.model_dump(include={'radius_m', 'height_m'}, exclude_none=True)
         size |= robot.body.model_dump(exclude_unset=True) if robot.body else {}
         motion = model.model_dump(include={'battery_j'}, exclude_none=True) | robot.own_motion
         own = {'model': str(found), 'body': BodyBounds(**size), 'motion': Motion(**motion)}
         robots[number] = robot.model_copy(update=own)
-    return team.model_copy(update={'robots': tuple(robots)})
+    body, stated = team.body, [one for one in decelerations if one is not None]
+    if stated and 'deceleration' not in body.model_fields_set:
+        default = [body.deceleration] * (len(stated) < len(robots))
+        body = body.model_copy(update={'deceleration': min(stated + default)})
+        if None in decelerations:  # It still counts as unstated for those models.
+            body.model_fields_set.discard('deceleration')
+    return team.model_copy(update={'robots': tuple(robots), 'body': body})
 
 
 def read_world_of(team: Team, path: Path) -> World:

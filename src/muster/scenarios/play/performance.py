@@ -193,7 +193,7 @@ def _announce(performance: Performance, scenario: Scenario, folder: Path) -> Non
 
 def _facts(performance: Performance, stage: Stage, scenario: Scenario) -> RunFacts:
     hand_overs = sum(one.kind == HAND_OVER not in stage.team.skills for one in scenario.tasks)
-    reaward_s, award_s = progress_bounds(stage.team.coordination)
+    reaward_s, award_s = progress_bounds(stage.team.coordination, stage.team.stopping_s)
     return RunFacts(
         title=scenario.title,
         team=stage.team.team,

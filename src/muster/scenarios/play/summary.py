@@ -164,7 +164,7 @@ class RunSummary(msgspec.Struct, frozen=True, kw_only=True):
         return not self.shortcomings
 
 
-def progress_bounds(coordination: Coordination) -> tuple[float, float]:
+def progress_bounds(coordination: Coordination, stopping_s: float = 0.0) -> tuple[float, float]:
     """How long work may wait, from a team's time constants: `reaward_s` and `award_s`.
 
     Work of a dead robot is given away once its authority has certainly ended, and a leader elected
@@ -180,6 +180,7 @@ def progress_bounds(coordination: Coordination) -> tuple[float, float]:
         lease_s=coordination.lease_s,
         clock_drift=coordination.clock_drift,
         grace_s=coordination.lease_grace_s,
+        stopping_s=stopping_s,
     )
     reaward = membership.release_wait_s + election + auction + NEWS_S
     return reaward, coordination.detection_s + election + 2 * auction + NEWS_S

@@ -38,7 +38,7 @@ class Heartbeats:
         self._report_due = -math.inf
         self._told_of: TaskId = ''
         """What the leader was last told that the body is at."""
-        self._silent_until = now + config.membership.grace_s if replica.incarnation > 1 else now
+        self._silent_until = now + config.membership.halt_s if replica.incarnation > 1 else now
         self._incarnation = replica.incarnation
 
     def hurry(self) -> None:

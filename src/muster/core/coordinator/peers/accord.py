@@ -59,14 +59,14 @@ class Accord:
         """The robot has told that it goes by other constants than most."""
         return self._common is not None and self._terms_of(robot) not in (None, self._common)
 
-    def lease_of(self, robot: RobotId) -> float:
+    def lease_of(self, robot: RobotId, stopping_s: float = 0.0) -> float:
         """[s] for which a robot may go on without a word from anybody, by what it has told: longer
         than usual while constants are changed robot by robot."""
         terms = self._terms_of(robot)
         if terms is None:
             return 0.0
         slack = (1 + terms.clock_drift) / (1 - terms.clock_drift)
-        return terms.lease_s * slack + terms.lease_grace_s
+        return terms.lease_s * slack + max(terms.lease_grace_s, stopping_s)
 
     def may_grant(self, robot: RobotId, voters: Collection[RobotId]) -> bool:
         """Whether a leader may let a robot do exclusive work: both go by what most do, and as many

@@ -171,7 +171,9 @@ class Registrar:
             record_waits(self._replica, robot, seen.waits)
         elif (
             not self._accord.trouble  # it might not wait for as long as others have granted
-            and self._watch.may_be_released(robot, now.steady, self._accord.lease_of(robot))
+            and self._watch.may_be_released(
+                robot, now.steady, self._accord.lease_of(robot, self._config.membership.stopping_s)
+            )
         ):
             is_gone = robot in self._config.ended_processes or robot in self._ledger.leaving
             release(self._replica, self._watch, robot, not is_gone, now)

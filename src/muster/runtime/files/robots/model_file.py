@@ -104,6 +104,9 @@ class ModelFile(_Finite):
     """[m] As in [`body`](docs/reference/files.md#body); by default the team's."""
     height_m: Length | None = None
     """[m] Likewise."""
+    deceleration: float | None = Field(default=None, ge=0.05)
+    """[m/s^2] With which it can always brake. A team that states none takes the lowest of its
+    models."""
     battery_j: float | None = Field(default=None, gt=0)
     """[J] As in [`motion`](docs/reference/files.md#motion); by default the team's."""
     posture: Posture = Field(default_factory=dict)

@@ -1,0 +1,67 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds the facts about a real robot that its files leave out, and that muster must not guess."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from muster.core.site.sizes import RADIUS
+from muster.core.types import ConfigurationError
+from muster.models.serving.ladder_file import LadderFile
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team
+from muster.runtime.files.yaml_file import read_yaml
+
+
+def unstated_body(team: Team, robot: RobotEntry) -> str:
+    """What a real robot must be told before it works, with the remedy; empty for nothing.
+
+    The defaults under `body` are those of the shipped models. A robot that names no model counts
+    as one of those only while its team stays on one computer.
+    """
+    is_spread, stated = team.network != 'localhost', team.body.model_fields_set
+    is_shipped = robot.model in SHIPPED_MODELS
+    has_defaults = is_shipped and ('model' in robot.model_fields_set or not is_spread)
+    has_radius = 'radius_m' in stated or RADIUS in robot.amounts
+    senses_people = team.people is not None and 'people' in robot.sensors
+    has_view = team.people is not None and 'view_deg' in team.people.model_fields_set
+    lacks = {
+        'body.radius_m': not (has_defaults or has_radius),
+        'body.deceleration': not (has_defaults or 'deceleration' in stated),
+        'people.view_deg': is_spread and senses_people and not has_view,
+    }
+    if not (keys := [key for key, is_lacking in lacks.items() if is_lacking]):
+        return ''
+    may_name_model = is_shipped and not has_defaults and keys[0].startswith('body')
+    return f'muster does not guess a real robot: state {" and ".join(keys)} in the team file' + (
+        f', or name its model if that is {" or ".join(SHIPPED_MODELS)}' * may_name_model
+    )
+
+
+def unbounded_policies(team: Team, robot: RobotEntry, folder: Path) -> Iterator[str]:
+    """A mistake for each policy of a robot whose ladder file lets it command any position."""
+    policies = {
+        kind: skill.policy
+        for kind, skill in team.skills.items()
+        if skill.policy is not None and {*skill.requires} <= {*robot.capabilities}
+    }
+    ladders = {}
+    for name in team.ladders_of(robot) if policies else ():
+        with suppress(ConfigurationError):  # The robot and `muster check` report that themselves.
+            file = read_yaml(find_config(name, 'ladders', folder), LadderFile)
+            ladders[file.ladder] = name, file
+    for kind, policy in policies.items():
+        if policy.ladder in ladders:
+            (name, file), output = ladders[policy.ladder], policy.actions_output
+            given = (file.least, file.most)
+            bounds = (x.get(output, math.inf) if isinstance(x, dict) else x for x in given)
+            if not all(map(math.isfinite, bounds)):
+                yield (
+                    f'skills.{kind}.policy: nothing bounds its actions; give {name} the range of '
+                    f'the joints, as in `least: {{{output}: -3}}` and `most: {{{output}: 3}}`'
+                )
