@@ -21,7 +21,7 @@ from muster.runtime.access.key_file import read_keys
 from muster.runtime.access.signers import Role, read_signers
 from muster.runtime.access.signing_key import own_key
 from muster.runtime.files.scenario_file import Scenario
-from muster.runtime.files.team_file import Team
+from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import read_yaml
 from muster.runtime.team_keys import link_key_path, missing_keys, path_of
@@ -152,3 +152,10 @@ def test_an_archive_of_the_project_holds_no_key(project):
     with tarfile.open(next(project.glob('dist/*'))) as archive:
         names = ' '.join(archive.getnames())
     assert 'team.yaml' in names and '/keys/' not in names
+
+
+@pytest.mark.parametrize('job', JOBS)
+def test_the_robots_of_every_job_can_charge(tmp_path, job):
+    assert muster('init', tmp_path / 'shop', '--job', job).exit_code == 0
+    team, world = read_team(tmp_path / 'shop/team.yaml')
+    assert world.docks() and team.motion.dock_w and 'charge' in team.skills
