@@ -15,6 +15,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from datetime import datetime
 from pathlib import Path
+from typing import Any
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import yaml
@@ -63,7 +64,8 @@ def with_local_zone(text: str) -> str:
         return text
     insertions = {}
     text = text.removeprefix('\ufeff')
-    for name, section in yaml.compose(text, Parser).value:
+    root: Any = yaml.compose(text, Parser)
+    for name, section in root.value:
         for area_name, area in section.value if name.value == 'areas' else ():
             if area_name.value in lacking and 'time_zone' not in (x.value for x, _ in area.value):
                 first = area.value[0][0].start_mark
