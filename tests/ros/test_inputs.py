@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Inputs on real DDS: their QoS, and the drivers of each release's manual."""
+"""Inputs on real DDS: their QoS, and the manual's driver."""
 
 import itertools
 import math
@@ -9,13 +9,13 @@ import os
 import subprocess
 import sys
 from contextlib import ExitStack
-from pathlib import Path
 
 import pytest
 from conftest import ROBOTS
 from muster_msgs.msg import Stop, TaskRequest, TaskSpec
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from std_msgs.msg import Bool, String
+from tests.docs.pages import DOCS, blocks
 from tests.inputs.ros_robot import FUSE, laser_scan
 
 from muster.ros.base import names, qos
@@ -24,7 +24,6 @@ from muster.ros.coordinator.fire_alarm import FireAlarm
 
 pytestmark = pytest.mark.ros
 
-DRIVERS = sorted((Path(__file__).parents[1] / 'releases' / 'programs').glob('*/Body.txt'))
 LIBRARY = """
 import cmath, os
 
@@ -69,8 +68,10 @@ def test_a_latched_state_is_heard_and_a_weaker_qos_is_named(wire):
 
 
 @pytest.mark.team
-def test_the_drivers_of_all_releases_work_in_one_team(wire, robots, tmp_path):
+def test_a_team_works_on_the_manuals_driver_and_stands_on_unusable_inputs(wire, robots, tmp_path):
     (tmp_path / 'my_robot.py').write_text(LIBRARY)
+    (code,) = (x.code for x in blocks(DOCS / 'guides/robot.md') if x.title == 'body.py')
+    (driver := tmp_path / 'body.py').write_text(code)
     gaps = []
 
     def is_done():
@@ -79,7 +80,7 @@ def test_the_drivers_of_all_releases_work_in_one_team(wire, robots, tmp_path):
         return wire.team.tasks_done == len(ROBOTS)
 
     with ExitStack() as stack:
-        for number, (robot, driver) in enumerate(zip(ROBOTS, DRIVERS, strict=True)):
+        for number, robot in enumerate(ROBOTS):
             path = os.pathsep.join((str(tmp_path), os.environ.get('PYTHONPATH', '')))
             variables = os.environ | {'PYTHONPATH': path, 'START': str(2 * number)}
             command = [sys.executable, driver, '--ros-args', '-r', f'__ns:=/{robot}']
