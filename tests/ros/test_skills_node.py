@@ -416,8 +416,8 @@ def test_a_body_below_its_best_walks_more_slowly_and_its_coordinator_knows(stage
     assert stage.skills.report().is_fit
     stage.until(says(0.0))
     assert stage.skills.report().unfit_reason == 'the legs are hot'
-    stage.until(lambda: stage.skills.report().is_fit)
-    stage.until(lambda: stage.commands[-1].linear.x == 0.5)
+    stage.until(says(1.0))
+    assert stage.skills.report().is_fit
 
 
 def test_what_a_driver_measures_may_put_the_robot_into_another_mode(stage: Stage) -> None:

@@ -7,9 +7,16 @@ from __future__ import annotations
 
 import math
 from datetime import datetime
-from typing import Literal
+from typing import Any, Literal
 
-from pydantic import ConfigDict, Field, field_validator, model_validator
+from pydantic import (
+    ConfigDict,
+    Field,
+    SerializerFunctionWrapHandler,
+    field_validator,
+    model_serializer,
+    model_validator,
+)
 
 from muster.core.radio import CROSSING_S, CROSSING_SPEED
 from muster.core.site.local_rules import Period
@@ -119,8 +126,9 @@ class Area(Strict):
     """When it begins, each time for `duration_s`."""
     duration_s: float | None = Field(default=None, gt=0, le=366 * 86400)
     """[s] Of each occurrence of `cron`."""
-    time_zone: str = ''
-    """Of `cron`: an IANA name. By default, [local time](docs/reference/rules.md#timed-areas)."""
+    time_zone: str = 'UTC'
+    """Of `cron`: an IANA name. In a file of yours that states none, the computer's [local
+    zone](docs/reference/rules.md#timed-areas) replaces this default."""
     max_silence_s: float | None = Field(default=None, ge=30, le=3600)
     """[s] For which a robot may stay in an area without radio: 30 to 3600, and 180 unless
     given."""
@@ -149,8 +157,8 @@ class Area(Strict):
         if bool(self.cron) != (self.duration_s is not None):
             raise ValueError('a schedule needs both cron and duration_s: give the other, too')
         if self.cron:
-            next_cron(self.cron, self.time_zone or 'UTC', 0.0)
-        elif self.time_zone not in ('', 'UTC'):
+            next_cron(self.cron, self.time_zone, 0.0)
+        elif self.time_zone != 'UTC':
             raise ValueError('time_zone applies only to cron: remove it, and give until an offset')
         return self
 
@@ -173,10 +181,23 @@ class Area(Strict):
         return given | {key: one for key, one in defaults.items() if given.get(key) is None}
 
     @property
+    def lacks_zone(self) -> bool:
+        """It has a schedule, and its file does not say in which time zone."""
+        return bool(self.cron) and 'time_zone' not in self.model_fields_set
+
+    @model_serializer(mode='wrap')
+    def _with_stated_zone(self, serialize: SerializerFunctionWrapHandler) -> Any:
+        """A stated UTC is written although it is the default, or it would become local time."""
+        fields = serialize(self)
+        if self.cron and not self.lacks_zone:
+            fields['time_zone'] = self.time_zone
+        return fields
+
+    @property
     def period(self) -> Period:
         """When it is in force."""
         until = seconds_since_1970(self.until)
-        return Period(until, self.cron, self.duration_s or 0.0, self.time_zone or 'UTC')
+        return Period(until, self.cron, self.duration_s or 0.0, self.time_zone)
 
     def is_in_force(self, now: float) -> bool:
         """Whether it applies at the present team time [s]."""

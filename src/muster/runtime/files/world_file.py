@@ -462,7 +462,7 @@ def _clearance(world: World, level: str, points: Points) -> Floats:
 def read_world(path: Path) -> World:
     """Read a world file; ConfigurationError lists every mistake in it."""
     world = read_stored_world(path)
-    unzoned = {name: one for name, one in world.areas.items() if one.cron and not one.time_zone}
+    unzoned = {name: one for name, one in world.areas.items() if one.lacks_zone}
     try:
         if not unzoned or (zone := local_zone()) == UTC:
             return world
