@@ -113,3 +113,13 @@ def test_a_long_push_against_an_obstacle_does_not_fault_the_first_step_after_a_r
         is_commanded = now < 19.0 or now > 28.0
         monitor.update(WALKS if is_commanded else STANDS, pose(min(now, 1.0)), now, 5.0)
     assert not monitor.is_stalled
+
+
+@pytest.mark.parametrize(('can_turn', 'is_stalled'), [(True, False), (False, True)])
+def test_a_turn_tells_a_blocked_body_from_one_whose_motors_are_off(can_turn, is_stalled):
+    monitor, yaw = MotionMonitor(), 0.0
+    for tick in range(700):
+        now, command = tick / 20, Twist2D(0.5, 0.0, monitor.test_turn)
+        yaw += can_turn * command.wz / 20
+        monitor.update(command, pose(min(now, 1.0), yaw), now, 5.0)
+    assert monitor.is_stalled == is_stalled

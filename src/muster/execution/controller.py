@@ -147,6 +147,7 @@ class BodyController:
         self.level_change.step()
         view = senses.view(senses.setup.node_time())
         executor.keeps_place, executor.handicap = self.may_work, senses.handicap()
+        executor.test_turn = self._motion.test_turn
         executor.freeze_hands(bool(self.frozen_by))
         executor.pose_check.is_lost = bool(senses.lost)
         output = self._hold_still(executor.step(view, now, site_now))

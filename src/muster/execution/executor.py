@@ -48,6 +48,7 @@ from muster.execution.execution import Execution, Limits
 from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.limits import Cause, permit
+from muster.execution.motion_monitor import with_test_turn
 from muster.execution.people.keeper import PERSON
 from muster.execution.people.lookout import Lookout
 from muster.execution.quick_init import quick_init
@@ -144,6 +145,8 @@ class SkillExecutor:
         """Only an obstacle that has left the field of view stops the body."""
         self.surroundings: Surroundings | None = None
         """For the senses of a robot with a limited view of people; otherwise None."""
+        self.test_turn = 0.0
+        """[rad/s] at which a body turns that walks along a path by itself."""
         self.keeps_place = True
         """The controller clears this while nothing may be commanded, as in an emergency stop."""
         self.handicap = Handicap()
@@ -340,6 +343,8 @@ class SkillExecutor:
         step = self._steering.choose(situation)
         if situation.source is Source.NONE:
             step = self._stand_idle(situation)
+        elif self.test_turn and not situation.is_driven:
+            step = with_test_turn(step, self.test_turn)
         step, of_work, causes = permit(step, situation, self._steering)
         if situation.work is not None:
             self._obstacles.update(view.pose, step.obstacle, site_now)

@@ -42,6 +42,11 @@ class MotionAlerts:
         stall = self._monitor.problem if self._monitor.is_stalled else ''
         return self._senses.output_problem or stall
 
+    @property
+    def test_turn(self) -> float:
+        """The turn [rad/s] that shows whether a body which does not advance is only blocked."""
+        return self._monitor.test_turn
+
     def retry(self) -> None:
         """Give a body that did not move another try."""
         self._monitor.retry()

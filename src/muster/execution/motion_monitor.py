@@ -5,7 +5,8 @@
 
 An obstacle also keeps a body from advancing, but not from turning, and a body reaches it by
 moving. So a body that has moved lately, and ignores no turn, is taken to be blocked, and its skill
-gets time to find another way.
+gets time to find another way. To tell the two apart, a body that has walked before and now does
+not advance is asked to turn a little.
 
 A robot that is unfit for this reason tries again after 30 s. That wait doubles with each failure,
 up to 10 minutes.
@@ -19,13 +20,16 @@ from __future__ import annotations
 
 import math
 
-from muster.core.types import Pose2D
-from muster.execution.skills import Twist2D
+from muster.core.types import Pose2D, separation
+from muster.execution.skills import SkillStep, Twist2D
+from muster.execution.values import replace
 
 LEAST_SPEED = 0.15
 """[m/s] up to which a body may stand or step on the spot."""
 LEAST_TURN = 0.2
 """[rad/s] likewise."""
+TEST_TURN, TEST_SHARE = 0.5, 0.6
+"""[rad/s] of that turn, and the share of the timeout after which it begins."""
 MOVED_M = 0.05
 MOVED_RAD = 0.1
 BLOCKED_S = 20.0
@@ -44,6 +48,9 @@ class MotionMonitor:
         """Set from a stall until the body moves again."""
         self.is_stalled = False
         """The body is to take no work. Ends before `problem` does, for another try."""
+        self.test_turn = 0.0
+        """[rad/s] at which the body is to turn while it is told to walk."""
+        self._has_walked = False
         self._anchor: Pose2D | None = None
         self._updated_at = math.inf
         self._moved_at = -math.inf
@@ -54,7 +61,7 @@ class MotionMonitor:
     def retry(self) -> None:
         """Let the body take work again, and count from zero."""
         self.is_stalled = False
-        self._ignored_s = self._turn_ignored_s = 0.0
+        self._ignored_s = self._turn_ignored_s = self.test_turn = 0.0
 
     def update(self, command: Twist2D, pose: Pose2D, now: float, timeout_s: float) -> None:
         """Note one period. Pass a zero command while the body cannot be expected to follow."""
@@ -64,6 +71,7 @@ class MotionMonitor:
         if _has_moved(self._anchor, pose):
             if self._ignored_s:
                 self._moved_at = now
+                self._has_walked |= separation(self._anchor, pose) > MOVED_M
             self._anchor, self.problem, self._retry_s = pose, '', RETRY_S[0]
             self.retry()
         if self.is_stalled:
@@ -76,6 +84,9 @@ class MotionMonitor:
         # A long push against an obstacle must not count against the first command after a rest.
         self._ignored_s = min(self._ignored_s, timeout_s + LONGEST_STEP_S)
         self._turn_ignored_s = max(0.0, self._turn_ignored_s + (step_s if turns else -step_s))
+        self.test_turn = TEST_TURN * (
+            self._has_walked and self._ignored_s > TEST_SHARE * timeout_s
+        )
         may_be_blocked = now - self._moved_at < BLOCKED_S
         # A body that was blocked, and is no longer told to move, has shown no fault of its own.
         if moves and (self._turn_ignored_s if may_be_blocked else self._ignored_s) > timeout_s:
@@ -86,6 +97,15 @@ class MotionMonitor:
             )
             self._retry_at = now + self._retry_s
             self._retry_s = min(2.0 * self._retry_s, RETRY_S[1])
+
+
+def with_test_turn(step: SkillStep, rate: float) -> SkillStep:
+    """Add a turn to a walk that has none. A body that shares a load keeps its heading."""
+    walk = step.command
+    is_straight = math.hypot(walk.vx, walk.vy) > LEAST_SPEED and abs(walk.wz) <= LEAST_TURN
+    if not (is_straight and step.path and step.load is None):
+        return step
+    return replace(step, command=type(walk)(walk.vx, walk.vy, rate))
 
 
 def _has_moved(start: Pose2D, end: Pose2D) -> bool:
