@@ -190,6 +190,7 @@ def test_robots_that_do_not_come_back_page_in_the_end(tmp_path, monkeypatch):
     for module in (leader_alert, leader_term):
         monkeypatch.setattr(module, 'START_UP_S', 15.0)
     with Night(tmp_path) as team:
+        team.watch(3)
         team.client.shutdown()
         team.off('r3', 'r2', 'r1', apart_s=20)
         assert not team.pages
@@ -197,7 +198,7 @@ def test_robots_that_do_not_come_back_page_in_the_end(tmp_path, monkeypatch):
         assert team.pages == {'no_leader'}
         team.on('r2', apart_s=45)
         assert [one.subject for one in team.client.alerts()] == ['r3']
-        assert team.pages == {'no_leader', 'member_unheard'}
+        assert team.pages == {'no_leader', 'robot_down'}
 
 
 @pytest.mark.parametrize(('squads', 'voters'), [('aaaaaa', 6), ('ababab', 3)])

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from muster.core.coordinator.base.log_identity import TERMS_SKIPPED
-from muster.core.types import Leave, TaskState
+from muster.core.types import ClearFloor, Leave, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.simulation.faults import Replacement
@@ -55,7 +55,13 @@ def see_off(run, robot):
     until(run, lambda: machine.replica.has_parted if machine else robot in run.ledger.duty.left)
     run.robots[robot].crash()
     assert not ask(run, 's', robot=robot).accepted
-    assert robot not in run.ledger.floor
+
+
+def carry_off(run, robot):
+    """Its floor stays held until an operator says that it is gone."""
+    assert robot in run.ledger.floor
+    run.operators.ask(ClearFloor(f'clear {robot}', robot))
+    until(run, lambda: robot not in run.ledger.floor)
 
 
 def rejoin(run, robot):
@@ -74,6 +80,7 @@ def test_the_busy_leader_finishes_its_task_leaves_and_joins_again():
     until(run, lambda: run.leader not in ('', leader))
     assert leader in run.ledger.floor
     see_off(run, leader)
+    carry_off(run, leader)
     assert (run.ledger.tasks[task].state, run.referee.executions) == (TaskState.DONE, 1)
     assert sum(' robot_left ' in line for line in run.trace) == 1
     rejoin(run, leader)
@@ -92,17 +99,19 @@ def test_a_dismissal_outlasts_the_leader_that_accepted_it():
 
 @pytest.mark.parametrize('names', ['a1 a2 b1 b2 b3', 'a1 a2 a3 b1'])
 @pytest.mark.parametrize('absent', ['', 'b1'])
-def test_a_lost_robot_leaves_with_its_floor_and_is_told_when_it_returns(names, absent):
+def test_a_lost_robot_leaves_and_is_told_when_it_returns(names, absent):
     run = team_of(names, absent, has_floor=True)
     robot = run.robots['b1']
     until(run, lambda: 'b1' in run.ledger.floor)
     robot.crash()
     assert dismiss(run, 'b1')
     see_off(run, 'b1')
+    carry_off(run, 'b1')
     assert not dismiss(run, 'b1')
     robot.is_away = False
     robot.boot()
     see_off(run, 'b1')
+    assert 'b1' not in run.ledger.floor
 
 
 @pytest.mark.parametrize('most_squads', [2, 16])

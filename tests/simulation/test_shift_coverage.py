@@ -27,10 +27,11 @@ EXEMPT = {
     'the client turns a date into the team time that a drawn duration also gives': (
         'WorkOptions.deadline WorkOptions.earliest_start'
     ),
+    'it has no effect': 'Team.edition Coordination.leave_keeps_floor',
     'a file cannot change it': 'MissionModel.kind StepModel.status',
     'it changes the spelling of messages, and no modelled make needs it': 'Dialect.schema_keys',
     'it matters only for large teams and backlogs, which test_growing_teams.py plays': (
-        'BetweenSquads.keep_partners Retention.most_open_tasks'
+        'BetweenSquads.keep_partners BetweenSquads.least_voters Retention.most_open_tasks'
     ),
     'it names plug-ins that the user installs': 'Team.costs',
     'in virtual time, stairs are level floor, so no site has any': 'Restriction.stairs',

@@ -46,6 +46,7 @@ _NO_SERVERS = f'no server is called: {_STOPS_ONLY}'
 IGNORED: Mapping[str, Mapping[str, str]] = {
     'Team': {
         'network': 'the network is simulated',
+        'trusted_network': 'the network is simulated',
         'health': 'bodies have no temperatures or computers',
         'ladders': _NO_MODELS,
         'share_models': _NO_MODELS,
