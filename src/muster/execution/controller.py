@@ -164,7 +164,7 @@ class BodyController:
         senses.look(step.looks and step.outcome is None)
         after: list[Report | Warn] = [*self._alerts]
         self._alerts.clear()
-        after += self._motion.commanded(step.command, self._settings.motion_timeout_s(), now)
+        after += self._motion.commanded(step, self._settings.motion_timeout_s(), now)
         if self.frozen_by:
             after += self._motion.stopped()
         if attempt is None:

@@ -13,7 +13,7 @@ from muster.core.types import Pose2D, RobotId, separation
 from muster.execution.motion_monitor import MotionMonitor
 from muster.execution.pilot import STANDING
 from muster.execution.senses.senses import Senses
-from muster.execution.values import Twist2D
+from muster.execution.skills import SkillStep
 
 ALERT_AFTER_S = 3.0
 """[s] that a problem lasts before the alert: drivers and localisers take time to be discovered."""
@@ -51,14 +51,15 @@ class MotionAlerts:
         """Give a body that did not move another try."""
         self._monitor.retry()
 
-    def commanded(self, command: Twist2D, timeout_s: float, now: float) -> list[Warn]:
+    def commanded(self, step: SkillStep, timeout_s: float, now: float) -> list[Warn]:
         """Compare one period's command with the odometry. `now` is steady time."""
         senses, odometry = self._senses, self._senses.odometry
         is_sensed = odometry.age_s() < FRESH_S
         if odometry.was_heard:
             can_follow = is_sensed and senses.posture.is_upright and not senses.output_problem
-            expected = command if can_follow else STANDING
-            self._monitor.update(expected, odometry.pose, senses.setup.time(), timeout_s)
+            expected = step.command if can_follow else STANDING
+            is_bound = step.load is not None
+            self._monitor.update(expected, odometry.pose, senses.setup.time(), timeout_s, is_bound)
         # A body that is absent altogether shows as one without odometry.
         unheard = senses.output_problem if is_sensed else ''
         return self._tell(odometry.problem or unheard or self._monitor.problem, now)

@@ -6,7 +6,8 @@
 An obstacle also keeps a body from advancing, but not from turning, and a body reaches it by
 moving. So a body that has moved lately, and ignores no turn, is taken to be blocked, and its skill
 gets time to find another way. To tell the two apart, a body that has walked before and now does
-not advance is asked to turn a little.
+not advance is asked to turn a little. One that shares a load cannot be asked, and counts as blocked
+until it has let go.
 
 A robot that is unfit for this reason tries again after 30 s. That wait doubles with each failure,
 up to 10 minutes.
@@ -63,8 +64,13 @@ class MotionMonitor:
         self.is_stalled = False
         self._ignored_s = self._turn_ignored_s = self.test_turn = 0.0
 
-    def update(self, command: Twist2D, pose: Pose2D, now: float, timeout_s: float) -> None:
-        """Note one period. Pass a zero command while the body cannot be expected to follow."""
+    def update(
+        self, command: Twist2D, pose: Pose2D, now: float, timeout_s: float, is_bound: bool = False
+    ) -> None:
+        """Note one period. Pass a zero command while the body cannot be expected to follow.
+
+        `is_bound` says that it shares a load.
+        """
         step_s = min(max(now - self._updated_at, 0.0), LONGEST_STEP_S)
         self._updated_at = now
         self._anchor = self._anchor or pose
@@ -88,6 +94,8 @@ class MotionMonitor:
             self._has_walked and self._ignored_s > TEST_SHARE * timeout_s
         )
         may_be_blocked = now - self._moved_at < BLOCKED_S
+        if may_be_blocked and is_bound and self._ignored_s:
+            self._moved_at = now
         # A body that was blocked, and is no longer told to move, has shown no fault of its own.
         if moves and (self._turn_ignored_s if may_be_blocked else self._ignored_s) > timeout_s:
             self.is_stalled = True
@@ -100,10 +108,9 @@ class MotionMonitor:
 
 
 def with_test_turn(step: SkillStep, rate: float) -> SkillStep:
-    """Add a turn to a walk that has none. A body that shares a load keeps its heading."""
+    """Replace the turn of a walk. A body that shares a load keeps its heading."""
     walk = step.command
-    is_straight = math.hypot(walk.vx, walk.vy) > LEAST_SPEED and abs(walk.wz) <= LEAST_TURN
-    if not (is_straight and step.path and step.load is None):
+    if not (math.hypot(walk.vx, walk.vy) > LEAST_SPEED and step.path and step.load is None):
         return step
     return replace(step, command=type(walk)(walk.vx, walk.vy, rate))
 
