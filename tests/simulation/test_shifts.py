@@ -138,7 +138,7 @@ def test_a_load_is_kept_through_a_retreat():
     gap = {'robot': 'r1', 'failure': 'roaming', 'severity': 12.0, 'duration_s': 20.0}
     shift = in_the_rooms(
         Event(1.0, Happening.ORDER, {'spec': msgspec.to_builtins(spec)}),
-        Event(2.0, Happening.FAILURE, gap, when=Moment.CARRIES),
+        Event(14.0, Happening.FAILURE, gap, when=Moment.CARRIES),
         situations=(Situation.RETREAT, Situation.RESUMED_WITH_LOAD),
     )
     shift.team['skills']['carry_parcel'] = {'stops': [2, 2]}
