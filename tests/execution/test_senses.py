@@ -371,7 +371,7 @@ def test_a_range_sensor_that_has_never_worked_stops_the_robot(is_named):
     robot.senses.ranges.require(['scan'] * is_named)
     robot.senses.ranges.sensors['scan'].problem = 'no mount'
     assert robot.stops(0)
-    assert [*robot.alerts] == ['sensor_failed']
+    assert [*robot.alerts] == ['sensor_failed' if is_named else 'sensor_ignored']
     robot.senses.forget()
     assert robot.stops(0) == is_named
 

@@ -27,7 +27,7 @@ def never_heard(tmp_path):
         assert robot.stops(0) and robot.alerts['sensor_failed']
     with lone_robot() as robot:
         robot.drivers['scan'] = lambda: Scan()
-        assert robot.stops(0) and '/r1/scan' in robot.alerts['sensor_failed']
+        assert robot.stops(0) and '/r1/scan' in robot.alerts['sensor_ignored']
         robot.drivers['scan'] = scan
         assert robot.walks()
 

@@ -88,7 +88,7 @@ def test_the_safe_speed_is_read_from_the_ladder_file(tmp_path, safe, metres):
 def test_a_scanner_in_an_unknown_frame_stops_the_robot():
     with ros_robot() as robot:
         robot.drivers['scan'] = lambda: laser_scan(frame='laser')
-        assert robot.stops(0) and '/r1/scan' in robot.alerts['sensor_failed']
+        assert robot.stops(0) and '/r1/scan' in robot.alerts['sensor_ignored']
 
 
 @pytest.mark.parametrize('value', [None, math.nan, 0.0, -math.inf])

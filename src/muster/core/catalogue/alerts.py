@@ -296,6 +296,11 @@ MEMBER_ALERTS = {
         'A range sensor or a detector is silent, late or has no valid data, and the robot stands',
         'Check the sensor and its driver',
     ),
+    'sensor_ignored': AlertKind(
+        'A range sensor that the team file does not name has never been usable, and the robot '
+        'stands',
+        'Give its mount or mend its driver, or remap a topic that serves another purpose',
+    ),
     'setting_ignored': AlertKind(
         'No node takes a ROS parameter that resembles a safety setting, or the team file lacks a '
         'bound of this real body, so the robot is unfit',

@@ -18,6 +18,7 @@ PATIENCE_S, STARTS_S = 2.0, 10.0
 REMEDIES = {
     'input_incompatible': '{}: it is not heard until that is changed',
     'sensor_failed': 'the robot stands: {}',
+    'sensor_ignored': 'the robot stands: {}. If the topic serves another purpose, remap it',
     'model_silent': '{}, so the robot keeps to its safe speed: restart its inference node',
     'source_silent': '{}: restart it, or make sure that the cause is gone and run '
     '`muster robot lift-limits` with the name of the robot',
@@ -83,7 +84,9 @@ class InputAlerts:
     def _problems(self, waits_unseeing: bool, now: float) -> Iterable[tuple[str, str]]:
         senses = self._senses
         ranges, battery, at = senses.ranges, senses.battery, senses.odometry.pose
-        yield 'sensor_failed', (ranges.problem if ranges else '') or senses.detections.outage
+        problem, ignored = (ranges.problem, ranges.ignored) if ranges else ('', '')
+        yield 'sensor_ignored', ignored
+        yield 'sensor_failed', ('' if ignored else problem) or senses.detections.outage
         for one in senses.handicaps.silent(now):
             yield 'model_silent', one.reason
         for source, one in senses.handicaps.unrepeated(now).items():

@@ -110,6 +110,12 @@ class RangeInputs:
                 return one.problem or f'{one.topic} is {how}: check the sensor and its driver'
         return ''
 
+    @property
+    def ignored(self) -> str:
+        """The `problem`, if it is that of a sensor that is not named and has never been usable."""
+        unknown = (one.problem for one in self.sensors.values() if not one.is_used)
+        return problem if (problem := self.problem) in unknown else ''
+
     def require(self, names: Collection[str]) -> None:
         for name, sensor in self.sensors.items():
             sensor.is_used |= name in names
