@@ -6,8 +6,8 @@
 An obstacle also keeps a body from advancing, but not from turning, and a body reaches it by
 moving. So a body that has moved lately, and ignores no turn, is taken to be blocked, and its skill
 gets time to find another way. To tell the two apart, a body that has walked before and now does
-not advance is asked to turn a little. One that shares a load cannot be asked, and counts as blocked
-until it has let go.
+not advance is asked to turn a little. One that shares a load cannot be asked, and counts as
+blocked until it has let go.
 
 A robot that is unfit for this reason tries again after 30 s. That wait doubles with each failure,
 up to 10 minutes.
