@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A team without keys stays on one computer, unless its network is stated to be trusted."""
+"""A team without operators stays on one computer, unless its network is stated to be trusted."""
 
 import json
 
@@ -22,6 +22,7 @@ TEAM = {
 SOURCED, TRUSTED = {RANGE: 'SUBNET'}, {'MUSTER_TRUSTED_NETWORK': '1'}
 ZENOH = {'RMW_IMPLEMENTATION': 'rmw_zenoh_cpp'}
 SUBNET, KEYS = {'network': 'subnet'}, {'keys': 'team.keys'}
+CLOSED = KEYS | {'operators': 'operators.json'}
 
 
 @pytest.mark.parametrize(
@@ -29,17 +30,21 @@ SUBNET, KEYS = {'network': 'subnet'}, {'keys': 'team.keys'}
     [
         ({}, {}, 'local'),
         ({}, SOURCED, 'local'),
-        (KEYS, {}, 'local'),
-        (KEYS, SOURCED, 'network'),
-        ({'network': 'localhost'} | KEYS, SOURCED, 'local'),
+        (CLOSED, {}, 'local'),
+        (CLOSED, SOURCED, 'network'),
+        (KEYS, SOURCED, 'local'),
+        (KEYS, ZENOH, 'refused'),
+        (SUBNET | KEYS, {}, 'refused'),
+        (SUBNET | KEYS, TRUSTED, 'network'),
+        ({'network': 'localhost'} | CLOSED, SOURCED, 'local'),
         ({}, SOURCED | TRUSTED, 'network'),
         (SUBNET, {}, 'refused'),
         (SUBNET, SOURCED | {'MUSTER_TRUSTED_NETWORK': '0'}, 'refused'),
         (SUBNET, {RANGE: 'LOCALHOST'}, 'local'),
         ({}, ZENOH | {RANGE: 'LOCALHOST'}, 'refused'),
-        (SUBNET | KEYS, ZENOH, 'network'),
+        (SUBNET | CLOSED, ZENOH, 'network'),
         (SUBNET, TRUSTED, 'network'),
-        (SUBNET | KEYS, {}, 'network'),
+        (SUBNET | CLOSED, {}, 'network'),
         (SUBNET | {'trusted_network': True}, {}, 'network'),
     ],
 )

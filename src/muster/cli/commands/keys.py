@@ -66,6 +66,12 @@ def setup(team_name: str, as_json: bool) -> None:
         echo(f'wrote {", ".join(one.name for one in written)}: copy them to every member')
     else:
         echo(f'the key files of team {team.team} exist already')
+    if not team.operators:
+        echo(
+            'anybody can still give work and release a stop: add the line `operators: '
+            f'./keys/operators.json` to {team_file}, and run this again',
+            err=True,
+        )
 
 
 @keys.command()

@@ -555,11 +555,11 @@ class Team(Strict):
     """World file: a name, or a path relative to the team file."""
     network: Literal['localhost', 'subnet'] = 'localhost'
     """`localhost` keeps the team on one computer. `subnet` lets other computers reach it, and
-    needs `keys` or `trusted_network`. Must be `subnet` if a member has an `address` or
+    needs `operators` or `trusted_network`. Must be `subnet` if a member has an `address` or
     `interface`. Simulations ignore all of these."""
     trusted_network: bool = False
     """States that everybody who reaches the network may command the robots, so that the team
-    [runs there without keys](docs/reference/security.md#teams-without-keys)."""
+    [runs there without operators](docs/reference/security.md#teams-without-keys)."""
     robots: tuple[RobotEntry, ...] = Field(min_length=1)
     """At least one."""
     witnesses: tuple[MemberEntry, ...] = ()

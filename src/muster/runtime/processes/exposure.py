@@ -29,7 +29,7 @@ def range_environment(team: Team, inherited: Mapping[str, str]) -> dict[str, str
         return {}
     if team.network == 'subnet':
         return {} if RANGE in inherited else {RANGE: 'SUBNET'}
-    is_open_choice = 'network' not in team.model_fields_set and (team.keys or team.trusted_network)
+    is_open_choice = 'network' not in team.model_fields_set and _is_protected(team)
     if inherited.get(RANGE) and (is_open_choice or _is_trusted(inherited)):
         return {}
     local = {RANGE: 'LOCALHOST'}
@@ -42,15 +42,20 @@ def range_environment(team: Team, inherited: Mapping[str, str]) -> dict[str, str
 
 def exposure(team: Team, inherited: Mapping[str, str]) -> str:
     """Say why the team must not run on its network, with the remedy; empty if it may."""
-    is_protected = team.keys or team.trusted_network or _is_trusted(inherited)
+    is_protected = _is_protected(team) or _is_trusted(inherited)
     is_on_subnet = team.network == 'subnet' and not stays_local(inherited)
     if is_protected or not (is_on_subnet or uses_zenoh(inherited)):
         return ''
     cause = 'has `network: subnet`' if is_on_subnet else 'uses rmw_zenoh, which ignores `network`,'
     return (
-        f'team {team.team} {cause} and has no keys, so anybody on the network could give it work '
-        f'and release a stop: {REMEDY}'
+        f'team {team.team} {cause} and has no `operators`, so anybody on the network could give '
+        f'it work and release a stop: {REMEDY}'
     )
+
+
+def _is_protected(team: Team) -> bool:
+    """A team key alone does not restrict who gives orders."""
+    return bool(team.operators or team.trusted_network)
 
 
 def _is_trusted(inherited: Mapping[str, str]) -> bool:
