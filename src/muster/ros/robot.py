@@ -154,7 +154,9 @@ class Robot:
             ) from error
         strays = take_strays(data, team_model.team, robot)
         brake = Brake(folder / 'stopped')
-        self._stops = StopFile(folder, robot, stoppable(config), brake.is_pulled, steady_now())
+        self._stops = StopFile(
+            folder, robot, stoppable(config), brake.is_pulled, steady_now(), team_model.team
+        )
         self._mark = CrashMark(folder)
         config = dataclasses.replace(
             config, stops=self._stops.keeper, follows_crash=self._mark.follows_crash

@@ -68,6 +68,7 @@ class StopFile:
         members: Iterable[RobotId],
         is_marked: bool = False,
         now: float = 0.0,
+        team: str = '',
     ) -> None:
         self.warning = ''
         """Says that the file could not be used."""
@@ -84,7 +85,13 @@ class StopFile:
         self._written = self._tried = stored
         members = tuple(members)
         self.keeper = StopKeeper(
-            me, members, secrets.token_hex(16), stored, threading.RLock(), now - self._age_s()
+            me,
+            members,
+            secrets.token_hex(16),
+            stored,
+            threading.RLock(),
+            now - self._age_s(),
+            team,
         )
         self.cause = ''
         """Why a stop is in force that the operator may believe to have ended."""

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import os
+
 from muster.cli.arguments.options import account
 from muster.cli.client.connection import connect, uses_ros
 from muster.cli.terminal.output import echo, print_json
@@ -41,10 +43,13 @@ def _over_ros(
     """It looks only for the robot, for as long as `--timeout` says."""
     from muster.client.ros.body_operations import operate
     from muster.client.ros.live_runs import team_environment
+    from muster.client.ros.meant_team import MeantTeam
     from muster.client.ros.ros_session import RosSession
 
-    with RosSession('muster_cli', team_environment()) as session:
-        job = operate(session.node, robot, operation, account(), stop, yaw, timeout)
+    environment = team_environment()
+    meant = MeantTeam({**os.environ, **environment})
+    with RosSession('muster_cli', environment) as session:
+        job = operate(session.node, meant, robot, operation, account(), stop, yaw, timeout)
         try:
             while True:
                 next(job)

@@ -74,8 +74,9 @@ def estop(
     from muster.client.ros.live_runs import team_environment
     from muster.client.ros.ros_session import RosSession
 
-    with RosSession('muster_estop', team_environment(), is_urgent=True) as session:
-        brakes = Brakes(session.node)
+    environment = team_environment()
+    with RosSession('muster_estop', environment, is_urgent=True) as session:
+        brakes = Brakes(session.node, environment)
         pull = Pull(brakes, is_pulled=not release, by=account(), is_for_all=is_for_all)
         found_at = time.monotonic()
 

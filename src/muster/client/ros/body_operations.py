@@ -16,7 +16,9 @@ from rclpy.node import Node
 
 from muster.client.errors import NoTeamError, OutcomeUnknownError, RefusedError
 from muster.client.identity import account
+from muster.client.ros.meant_team import MeantTeam
 from muster.client.ros.team_link import FIND_S, Job, until
+from muster.core.stops.requests import team_in
 from muster.core.types import RobotId, Stop
 from muster.ros.base import names
 from muster.ros.base.conversions import text_to_msg
@@ -30,6 +32,7 @@ POLL_S = 0.1
 
 def operate(
     node: Node,
+    meant: MeantTeam,
     robot: RobotId,
     operation: str,
     by: str,
@@ -60,6 +63,8 @@ def operate(
             )
         response = yield from _answer(client, robot, request)
         if response.challenge:
+            if refusal := meant.refusal({team_in(response.challenge)} - {''}):
+                raise RefusedError(refusal)
             key = own_key()
             request.request_id = key.request_id(request.request_id, account())
             request.challenge = response.challenge

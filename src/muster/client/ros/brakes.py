@@ -6,18 +6,23 @@
 One message reaches all robots, so none has to be found first. Each answers for itself and names
 the members that it knows: whoever has not answered may still move. Few modules are imported,
 because a stop is urgent.
+
+The first copy of a release only asks which teams hear it. The next ones name the team that is
+meant, so that no other acts on them or offers a challenge to be signed.
 """
 
 from __future__ import annotations
 
 import contextlib
 import math
+import os
 import time
 import uuid
 import weakref
 from array import array
-from collections.abc import Iterable
-from typing import Any
+from collections.abc import Iterable, Mapping
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 from muster_msgs.msg import EstopRequest, EstopResponse
@@ -32,7 +37,9 @@ from muster.core.stops.requests import (
     COMMITTED,
     FOR_ALL,
     QUERY,
+    TEAM,
     ReleaseAge,
+    for_team,
     still_stopped_in,
 )
 from muster.core.types import ConfigurationError, RequestId, RobotId
@@ -45,6 +52,9 @@ from muster.ros.base.names import (
     of_team,
     owner_of,
 )
+
+if TYPE_CHECKING:
+    from muster.client.ros.meant_team import MeantTeam
 
 REPEAT_S = 0.04
 """[s] between copies of a request; the topic is best effort."""
@@ -59,10 +69,16 @@ class _Bounds(msgspec.Struct, frozen=True):
 
 
 class Brakes:
-    """The connection to the emergency stops of a team."""
+    """The connection to the emergency stops of a team.
 
-    def __init__(self, node: Node) -> None:
+    Parameters
+    ----------
+    environment : the variables of the session that differ from those of the process.
+    """
+
+    def __init__(self, node: Node, environment: Mapping[str, str] | None = None) -> None:
         self._node = node
+        self._environment = {**os.environ, **(environment or {})}
         self._robots: set[RobotId] = set()
         self._bounds: _Bounds | None = None
         self.stops = 0
@@ -78,6 +94,13 @@ class Brakes:
     def robots(self) -> frozenset[RobotId]:
         """Robots that are there, whether or not they can be stopped from here yet."""
         return frozenset(self._robots)
+
+    @cached_property
+    def meant(self) -> MeantTeam:
+        """The team that releases are for."""
+        from muster.client.ros.meant_team import MeantTeam
+
+        return MeantTeam(self._environment)
 
     def look(self) -> None:
         """Find robots. Cheap enough for once a second."""
@@ -110,6 +133,8 @@ class Brakes:
             pull.is_committed = True
         elif (pull := self.pulls.get(response.request_id.removesuffix(CLOCK))) is not None:
             pull.age.hear(response.challenge, time.monotonic())
+        elif (pull := self.pulls.get(response.request_id.removesuffix(TEAM))) is not None:
+            pull.teams.add(response.challenge)
 
 
 class Pull:
@@ -134,6 +159,8 @@ class Pull:
         """Whom each robot knows to be stopped by name, after a release of all."""
         self.is_committed: bool | None = False if is_pulled else None
         """A member has said that the team's ledger has the stop. None for a release."""
+        self.teams: set[str] = set()
+        """The teams that have heard a release."""
         self._answered_at = math.inf
         self._has_roster: dict[RobotId, bool] = {}
         self._brakes = brakes
@@ -153,8 +180,8 @@ class Pull:
     def ask(self, robots: Iterable[RobotId]) -> None:
         """Ask all of these that have not answered. Call it often: it repeats the request."""
         self._expect(robots)
-        if not self._is_pulled and self._brakes.stops != self._stops:
-            self.refused |= dict.fromkeys(self.silent, 'a newer stop overrides this release')
+        if not self._is_pulled and (refusal := self._refusal()):
+            self.refused |= dict.fromkeys(self.silent, refusal)
             self.silent.clear()
             return
         now = time.monotonic()
@@ -166,6 +193,11 @@ class Pull:
             self._sent_at = now
             self._publish()
 
+    def _refusal(self) -> str:
+        if self._brakes.stops != self._stops:
+            return 'a newer stop overrides this release'
+        return self._brakes.meant.refusal(self.teams)
+
     def _expect(self, robots: Iterable[RobotId]) -> None:
         self.silent |= {*robots} - self.done.keys() - self.refused.keys()
 
@@ -176,12 +208,13 @@ class Pull:
         is_broadcast = self._is_for_all and not (self.done or self.refused or self._signed)
         requests = [self._signed[robot] for robot in self.silent & self._signed.keys()]
         if unsigned or is_broadcast:
+            terms = for_team(self.age.text(time.monotonic()), min(self.teams, default='?'))
             requests.append(
                 EstopRequest(
                     request_id=self._request_id,
                     release=not self._is_pulled,
                     robots=[] if is_broadcast else unsigned,
-                    challenge='' if self._is_pulled else self.age.text(time.monotonic()),
+                    challenge='' if self._is_pulled else terms,
                 )
             )
         if self.is_committed is False and self.is_begun:

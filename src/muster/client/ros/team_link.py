@@ -105,7 +105,8 @@ class TeamLink(Link):
         self._newest_task = 0
         """The highest task number in any answer that was heard."""
         self._clients: dict[str, tuple[Any, float]] = {}
-        self._meant = MeantTeam({**os.environ, **environment})
+        self._environment = environment
+        self.meant = MeantTeam({**os.environ, **environment})
         self._session = RosSession('muster_cli', environment)
         self.domain = environment.get('ROS_DOMAIN_ID') or os.environ.get('ROS_DOMAIN_ID', '0')
 
@@ -114,7 +115,7 @@ class TeamLink(Link):
         self.observer = TeamObserver(self._session.node, is_lean=self._is_lean)
         self.desk = RequestDesk()
         self._requester = Requester(
-            self._session.node, self.desk, observer=self.observer, meant=self._meant
+            self._session.node, self.desk, observer=self.observer, meant=self.meant
         )
         self._requester.on_refusal = self._take
         self._on_response: list[Callable[[Response], object]] = [self.desk.answered]
@@ -307,7 +308,7 @@ class TeamLink(Link):
     @cached_property
     def brakes(self) -> Brakes:
         """The connection to the robots' emergency stops."""
-        return Brakes(self._session.node)
+        return Brakes(self._session.node, self._environment)
 
     def archive_client(self, robot: RobotId) -> tuple[Any, float]:
         """The client of a robot's archive, and the steady time at which it was made."""

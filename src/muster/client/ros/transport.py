@@ -178,13 +178,19 @@ class RosTransport(JobTransport[TeamLink]):
 
     async def locate(self, robot: RobotId, stop: Stop | None, yaw: float | None, by: str) -> str:
         name = 'confirm' if stop is None else 'locate'
-        return await self.run(lambda link: operate(link.session.node, robot, name, by, stop, yaw))
+        return await self.run(
+            lambda link: operate(link.session.node, link.meant, robot, name, by, stop, yaw)
+        )
 
     async def get_up(self, robot: RobotId, by: str) -> str:
-        return await self.run(lambda link: operate(link.session.node, robot, 'get_up', by))
+        return await self.run(
+            lambda link: operate(link.session.node, link.meant, robot, 'get_up', by)
+        )
 
     async def lift_limits(self, robot: RobotId, by: str) -> str:
-        return await self.run(lambda link: operate(link.session.node, robot, 'lift_limits', by))
+        return await self.run(
+            lambda link: operate(link.session.node, link.meant, robot, 'lift_limits', by)
+        )
 
     async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
         return await self.run(lambda link: assistance.drive(link, robot, command, by))

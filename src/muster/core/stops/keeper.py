@@ -74,6 +74,7 @@ class StopKeeper:
     stored : `known` of the previous process.
     lock : a reentrant one, if several threads call.
     stored_at : no stop of `stored` became known later than this.
+    team : the name by which a driver tells the releases of other teams from its own.
     """
 
     def __init__(
@@ -84,8 +85,9 @@ class StopKeeper:
         stored: Stops = NO_STOPS,
         lock: AbstractContextManager[object] | None = None,
         stored_at: float = -math.inf,
+        team: str = '',
     ) -> None:
-        self.me = me
+        self.me, self.team = me, team
         self.known = stored
         self.committed = NO_STOPS
         """The table of the highest ledger that this member has."""

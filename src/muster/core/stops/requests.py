@@ -21,6 +21,9 @@ A publisher on `/team/estop` has these options:
 - Learn whom a release of all leaves stopped: Its answers succeed, and their `message` is then
   `still stopped by name: ` with a list such as `g1_1, g1_3`.
 - State the age of an unsigned release: Set `challenge` to `age_ms=250`.
+- Keep a release from other teams: End `challenge` with `team=NAME`, after a space if it has more.
+  A member of another team then only answers with its team's name, under an id that ends in
+  `#team`. With `team=?`, every member does.
 - Allow for delays in the network: Use `ReleaseAge` of `muster.core.stops.requests` for
   `challenge`, and give it the answers whose `request_id` ends in `#clock`.
 - Ask whether a stop is committed: Repeat it with `?` before each name, or with the one name `?`
@@ -43,6 +46,8 @@ COMMITTED = '#committed'
 CLOCK = '#clock'
 """Follows the request id when a member cannot tell whether a release is older than a stop. The
 `challenge` of that answer is a reading of the member's clock, for `ReleaseAge.hear`."""
+TEAM = '#team'
+"""Follows the request id when a release names another team. `challenge` is the member's team."""
 STILL_STOPPED = 'still stopped by name: '
 """Begins the message of a successful release of all that leaves some robots stopped."""
 COMMIT_S = 1.0
@@ -79,6 +84,16 @@ def is_for_all(request_id: str, robots: Collection[str]) -> bool:
     return not robots or request_id.endswith(FOR_ALL)
 
 
+def for_team(challenge: str, team: str) -> str:
+    """Return a challenge that also names a team."""
+    return f'{challenge} team={team}'
+
+
+def team_in(challenge: str) -> str:
+    """Return the team that a challenge names; empty if it names none."""
+    return f' {challenge}'.partition(' team=')[2]
+
+
 def still_stopped_text(robots: Collection[str]) -> str:
     """Return the message of a successful release of all; empty if nobody stays stopped."""
     return STILL_STOPPED + ', '.join(sorted(robots)) if robots else ''
@@ -109,5 +124,5 @@ def age_text(seconds: float) -> str:
 
 def age_in(challenge: str) -> float:
     """Return the seconds that `age_text` has stated; 0 if a client states none."""
-    found = re.fullmatch(r'age_ms=([0-9]{1,12})( after=.*)?', challenge)
+    found = re.fullmatch(r'age_ms=([0-9]{1,12})( (after|team)=.*)?', challenge)
     return int(found[1]) / 1000 if found else 0.0

@@ -14,12 +14,28 @@ from rclpy.publisher import Publisher
 from rclpy.serialization import deserialize_message
 
 from muster.core.stops.keeper import StopKeeper
-from muster.core.stops.requests import CLOCK, COMMITTED, QUERY, age_in
+from muster.core.stops.requests import CLOCK, COMMITTED, QUERY, TEAM, age_in, team_in
 from muster.core.types import RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.estops import ID_LENGTH, release_refusal
 from muster.ros.base.steady import steady_now
 from muster.runtime.access.signers import UNSIGNED, Verifier
+
+
+def is_for_another_team(
+    keeper: StopKeeper, verifier: Verifier | None, request: EstopRequest, responses: Publisher
+) -> bool:
+    """Return whether a request is a release that is not meant for this team. If it names another,
+    tell the client of this one. A stop is for whoever hears it."""
+    if not request.release:
+        return False
+    if request.signature:  # It is made for the challenge of one robot, which verifies it.
+        return verifier is None
+    if not keeper.team or team_in(request.challenge) in ('', keeper.team):
+        return False
+    notice = EstopResponse(request_id=request.request_id + TEAM, challenge=keeper.team)
+    qos.try_publish(responses, notice)
+    return True
 
 
 def asks_for_time(
@@ -74,6 +90,8 @@ class EstopTopic:
             if keeper.is_committed(request_id, [name.removeprefix(QUERY) for name in robots]):
                 notice = EstopResponse(request_id=request.request_id + COMMITTED, success=True)
                 qos.try_publish(self._responses, notice)
+            return
+        if is_for_another_team(keeper, self._verifier, request, self._responses):
             return
         is_addressed = not robots or keeper.me in robots
         response = EstopResponse(request_id=request.request_id, robot=keeper.me)

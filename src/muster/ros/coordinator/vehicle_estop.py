@@ -28,7 +28,7 @@ from muster.core.stops.keeper import StopKeeper
 from muster.core.stops.requests import age_in, is_for_all, still_stopped_in, still_stopped_text
 from muster.core.types import RequestId, RobotId
 from muster.ros.base import names, qos
-from muster.ros.base.estop_topic import asks_for_time
+from muster.ros.base.estop_topic import asks_for_time, is_for_another_team
 from muster.ros.base.estops import BRAKING_S, ID_LENGTH, REMEMBERED, release_refusal
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
@@ -103,6 +103,9 @@ class VehicleEstop:
         try:
             request: EstopRequest = deserialize_message(serialized, EstopRequest)
         except (RuntimeError, UnicodeDecodeError):
+            return
+        keeper = self._keeper
+        if keeper and is_for_another_team(keeper, self._verifier, request, self._responses):
             return
         for name, vehicle in self._vehicles.items():
             if name in request.robots or (vehicle.is_commanded and not request.robots):

@@ -23,6 +23,7 @@ from muster_msgs.srv import OperateBody
 from rclpy.node import Node
 from std_srvs.srv import Trigger
 
+from muster.core.stops.requests import for_team
 from muster.core.types import ConfigurationError, Pose2D, RobotId, asked_by, person_of
 from muster.execution import locating
 from muster.execution.executor import SkillExecutor
@@ -88,7 +89,7 @@ class OperationServer:
         self._executor = executor
         self._verifier = verifier
         self.camera = Camera(node, camera_topic, guard)
-        self._challenge = secrets.token_hex(16)
+        self._challenge = self._new_challenge()
         self._operations: dict[str, _Operation] = {}
         self._driver: Any = node.create_client(Trigger, names.GET_UP)
         node.create_service(OperateBody, names.OPERATE_BODY, self._on_request)
@@ -192,7 +193,11 @@ class OperationServer:
         if request.challenge != self._challenge:
             raise CommandRefusedError('the signature is out of date: ask again')
         self._check_signature(self._verifier, request)
-        self._challenge = secrets.token_hex(16)
+        self._challenge = self._new_challenge()
+
+    def _new_challenge(self) -> str:
+        """It names the team, so that an operator of several signs only for the one meant."""
+        return for_team(secrets.token_hex(16), self._verifier.team if self._verifier else '')
 
     def _check_signature(self, verifier: Verifier, request: OperateBody.Request) -> None:
         content, signature = operation_content(self._robot, request), bytes(request.signature)

@@ -90,7 +90,7 @@ class Verifier:
 
         self._invalid, self._public_key = InvalidSignature, Ed25519PublicKey.from_public_bytes
         self._path = path
-        self._team = team
+        self.team = team
         self._cache = (self._file_version(), read_signers(path))
 
     def request_refusal(
@@ -103,8 +103,8 @@ class Verifier:
         now: float,
     ) -> str:
         """Why a signed request is refused at team time `now`; empty if it is valid."""
-        if team != self._team:
-            return f'the request is signed for team {team[:32]!r}, but this is {self._team!r}'
+        if team != self.team:
+            return f'the request is signed for team {team[:32]!r}, but this is {self.team!r}'
         age_s = now - signed_at_ms / 1000
         if abs(age_s) > FRESH_S:
             return (
