@@ -32,14 +32,21 @@ from muster.ros.base.fuse import Fuse
 from muster.ros.skills import map_client
 from muster.ros.skills.calls.host import CallHost
 from muster.ros.skills.skills_node import SkillsNode
+from muster.runtime.access.signers import Verifier, write_signers
 
 
 @pytest.fixture
-def node(domain, tmp_path):
-    rclpy.init(signal_handler_options=SignalHandlerOptions.NO)
+def node(domain, tmp_path, request):
+    is_closed = getattr(request, 'param', False)
+    write_signers(tmp_path / 'operators', {})
+    verifier = Verifier(tmp_path / 'operators', 'lab') if is_closed else None
+    arguments = ['--ros-args', '-p', 'use_sim_time:=true'] if is_closed else None
+    rclpy.init(args=arguments, signal_handler_options=SignalHandlerOptions.NO)
     fuse = Fuse(get_logger('unspun'), tmp_path / 'crash.txt')
     other = rclpy.create_node('coordinator', namespace='/r1', start_parameter_services=False)
-    node = SkillsNode('r1', WORLD, {}, Authority(), EventLog(other, 'r1'), fuse, FAULTS)
+    node = SkillsNode(
+        'r1', WORLD, {}, Authority(), EventLog(other, 'r1'), fuse, FAULTS, verifier=verifier
+    )
     node.trigger_configure()
     node.trigger_activate()
     yield node
@@ -80,6 +87,16 @@ def test_a_pose_from_a_viewer_locates_the_robot_only_in_the_map_frame(node, fram
     say(node, names.INITIAL_POSE, pose)
     say(node, names.ODOMETRY, Odometry())
     assert node.report().pose.x == x
+
+
+@pytest.mark.parametrize('node', [True], indirect=True)
+def test_an_unsigned_pose_moves_no_robot_of_a_closed_team_that_follows_a_clock(node):
+    pose = PoseWithCovarianceStamped()
+    pose.header.frame_id, pose.pose.pose.position.x = 'map', 0.5
+    say(node, names.ODOMETRY, Odometry())
+    say(node, names.INITIAL_POSE, pose)
+    say(node, names.ODOMETRY, Odometry())
+    assert node.report().pose.x == 0.0
 
 
 def test_a_raw_picture_is_shown_as_a_small_jpeg(node):

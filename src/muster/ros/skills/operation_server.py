@@ -177,7 +177,11 @@ class OperationServer:
                     f'the pose must be finite, and in the frame {map_frame!r}'
                 )
             pose = Pose2D(pose.x, pose.y, pose.yaw, self._body.pose.level)
-            self._remember(secrets.token_hex(8), self._locate(pose, '', locator.has_localiser))
+            if self._verifier is None:
+                operation = self._locate(pose, '', locator.has_localiser)
+            else:  # It is unsigned, so it must not change the pose.
+                operation = self._await_pose(pose, '')
+            self._remember(secrets.token_hex(8), operation)
         except CommandRefusedError as error:
             self._node.get_logger().warning(f'{names.INITIAL_POSE} is ignored: {error}')
 
@@ -230,6 +234,11 @@ class OperationServer:
             if problem := body.locator.locate(pose):
                 raise CommandRefusedError(problem)
         body.change_level(pose.level)
+        return self._await_pose(pose, by)
+
+    def _await_pose(self, pose: Pose2D, by: str) -> _Operation:
+        """Trust the robot's pose once its own odometry reports this one."""
+        body = self._body
         asked_at = body.time()
 
         def look() -> str:
