@@ -101,3 +101,17 @@ def test_a_workcell_that_publishes_only_results_is_served(tmp_path):
         dock.until(lambda: dock.requests)
         dock.answer(SUCCESS)
         assert dock.end_of(task).state is TaskState.DONE
+
+
+@pytest.mark.parametrize('halt', ['stop', 'hold'])
+def test_a_request_is_not_repeated_while_no_machine_may_start(tmp_path, halt):
+    with Dock(tmp_path, 'dispenser', remembers_requests=True) as dock:
+        client, task = dock.team.client, dock.order('dispense')
+        dock.until(lambda: dock.requests)
+        client.estop() if halt == 'stop' else client.pause(hold=True)
+        dock.run(6)
+        assert len(dock.requests) == 1
+        client.release_estop() if halt == 'stop' else client.resume()
+        dock.until(lambda: len(dock.requests) == 2)
+        dock.answer(SUCCESS)
+        assert dock.end_of(task).state is TaskState.DONE

@@ -149,6 +149,9 @@ class StationStatus(msgspec.Struct, frozen=True, kw_only=True):
     """The newest one."""
     valid_until: float = 0.0
     """[s] team time at which the state becomes unknown; 0: never."""
+    may_start: bool = True
+    """False while the team is on hold or all robots are stopped. A link must then not repeat a
+    command either, because the machine may have missed the first copy."""
 
 
 class Visit(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):

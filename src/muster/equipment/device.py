@@ -79,6 +79,14 @@ class Device(Protocol):
 
 
 @runtime_checkable
+class Repeating(Protocol):
+    """A device that may send a command again, because its equipment recognises a repetition."""
+
+    async def repeat(self, command: StationCommand) -> None:
+        """Send a command that has shown no end again, if that is allowed and due."""
+
+
+@runtime_checkable
 class Withdrawing(Protocol):
     """A device that can take requests back. Its methods may also raise `CommandError`."""
 

@@ -36,6 +36,7 @@ from muster.equipment.device import (
     Device,
     NotReadyError,
     Reading,
+    Repeating,
     Retaining,
     Transmission,
     UnreachableError,
@@ -120,6 +121,9 @@ class StationLink:
             # In this order, the step after a command never meets the state from before it.
             verdict = await self._device.verdict(command) if command and is_open else None
             if command and is_open and verdict is None:
+                may_repeat = command.state == 'sent' and station.may_start
+                if may_repeat and isinstance(self._device, Repeating):
+                    await self._device.repeat(command)
                 verdict = await self._withdraw(command)
             reading = self._life.judge(await self._device.read(), self._now())
             if reading is None:

@@ -54,7 +54,7 @@ def kind_of(entry: MappingEntry) -> str:
 
 
 class Workcell:
-    """Implements `Device`. Its owner spins the node on the thread of the event loop.
+    """Implements `Device` and `Repeating`. Its owner spins the node on the event loop's thread.
 
     Parameters
     ----------
@@ -100,11 +100,11 @@ class Workcell:
         return [partial(self._send, self._message(command))]
 
     async def verdict(self, command: StationCommand) -> Verdict | None:
-        verdict = self._results.get(self._request_id(command))
-        may_ask = self._entry.remembers_requests and command.state == 'sent'
-        if verdict is None and may_ask and self._now() - self._sent_at >= REPEAT_S:
+        return self._results.get(self._request_id(command))
+
+    async def repeat(self, command: StationCommand) -> None:
+        if self._entry.remembers_requests and self._now() - self._sent_at >= REPEAT_S:
             await self._send(self._message(command))
-        return verdict
 
     def _request_id(self, command: StationCommand) -> str:
         """The time keeps the id apart from those of an earlier ledger."""

@@ -41,7 +41,7 @@ def draw_board(
         jobs=replica.ledger.jobs,
         loads=() if group else shown_loads(replica.ledger),
         controls=Controls(
-            stations=station_statuses(replica.ledger),
+            stations=station_statuses(replica.ledger, config),
             is_evacuating=replica.ledger.duty.is_evacuating,
             paused=replica.ledger.duty.paused,
             is_shut_down=replica.ledger.duty.is_shut_down,

@@ -38,7 +38,7 @@ from muster.core.stations import (
     StationStatus,
     members_of,
 )
-from muster.core.types import Pose2D, RobotId, StepStatus, TaskId
+from muster.core.types import Pause, Pose2D, RobotId, StepStatus, TaskId
 from muster.core.waits import Wait, WaitKind
 
 MOST_MISSES = 2
@@ -49,8 +49,10 @@ COMMAND_S = 300.0
 """[s] for which a command may run without an alert, if its step states no `duration_s`."""
 
 
-def station_statuses(ledger: Ledger) -> tuple[StationStatus, ...]:
+def station_statuses(ledger: Ledger, config: CoordinatorConfig) -> tuple[StationStatus, ...]:
     """Return all stations, in the order of the team file."""
+    keeper, duty = config.stops, ledger.duty
+    is_stopped = ledger.stations and keeper and keeper.is_team_stopped(duty.stops, config.vehicles)
     table = ClaimTable(ledger)
     waiting: Counter[str] = Counter()
     for _, wait, count in ledger.job_records.waits():
@@ -70,6 +72,7 @@ def station_statuses(ledger: Ledger) -> tuple[StationStatus, ...]:
             waiting=waiting[name] + waiting[one.config.group],
             command=one.command,
             valid_until=one.valid_until,
+            may_start=not is_stopped and duty.team_pause is not Pause.HOLDING,
         )
         for name, one in ledger.stations.items()
     )
