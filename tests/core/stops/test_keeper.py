@@ -243,3 +243,36 @@ def test_a_stop_of_a_robot_that_has_left_holds_it_when_it_joins_again(was_member
     back = StopKeeper('c', 'abc', 'c')
     back.learn(teammate.known, 2)
     assert back.is_stopped and not teammate.known.holds('nobody')
+
+
+@pytest.mark.parametrize('later_releases', [0, 3 * table.RECENT])
+def test_a_release_of_all_by_an_old_member_frees_no_robot_that_is_stopped_by_name(later_releases):
+    a, b, c = team()
+    b.stop('eve/1', ['b'], 0)
+    b.stop(f'eve/2{FOR_ALL}', [], 1)
+    assert exchange([a, b, c], 2) == 'abc'
+    old = a.known.release(f'bob/3{FOR_ALL}', a.known.open, ())
+    for number in range(later_releases):
+        old = old.merge(table.Stops({f's{number}': table.OpenStop('x', ('a',))}))
+        old = old.release(f'ann/{number}', old.open, ('a',))
+    b = restarted(b)
+    b.learn(old.summary(b.known.open), 3)
+    assert b.is_stopped
+    a = StopKeeper('a', 'abc', 'a', old)
+    assert exchange([a, b, c], 4) == 'b'
+    a.release('bob/4', ['b'], 5)
+    assert not exchange([a, b, c], 6)
+
+
+def test_an_upgraded_teammate_renews_the_stop_of_an_old_robot_each_time():
+    a, *_ = team()
+    a.stop('eve/1', ['b'], 0)
+    old = a.known
+    for now in (1, 2):
+        old = old.release(f'bob/{now}{FOR_ALL}', old.open, ())
+        assert not old.holds('b')
+        a.learn(old.summary(a.known.open), now)
+        old = old.merge(a.known.summary())
+        assert old.holds('b')
+    a.learn(old.release('bob/3', old.open, ('b',)).summary(a.known.open), 3)
+    assert not a.known.open

@@ -20,7 +20,8 @@ Where the order of a stop and a release is in doubt, the stop wins, and you rele
 - A released robot stops again if it hears the operator's own stop again. End a waiting `muster
   estop` before you release.
 - A member remembers 2,048 ended stops and releases. A robot that was switched off while stopped,
-  and has missed more than that, brings its stop back.
+  and has missed more than that, brings its stop back. For a stop by name, missing 8 releases
+  after its own can be enough.
 - When very many stops are open, they are folded into one new stop of each kind.
 - A robot whose `stops.json` is damaged starts stopped.
 
@@ -201,6 +202,8 @@ class StopKeeper:
     def learn(self, table: Stops, now: float) -> None:
         """Take what a teammate or a ledger says."""
         with self._lock:
+            if lost := self.known.lost_by_name(table, self.me):
+                table = replace(table, open=lost | table.open)
             self._become(self.known.merge(table), now)
 
     def set_members(

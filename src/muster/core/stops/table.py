@@ -116,6 +116,32 @@ class Stops(msgspec.Struct, frozen=True):
         ended = {key: self.ended.get(key, number)} if request_id else {}
         return self.merge(Stops(stops, ended, notes))
 
+    def lost_by_name(self, other: Stops, me: str) -> dict[Key, OpenStop]:
+        """Return new stops for the robots that `other` would free without a release by name.
+
+        A member of release 0.7.0 ends stops by name with a release of all. An end has the number
+        of its release. If `other` no longer lists that far back, `me` stays stopped.
+        """
+        news = [one for one in other.releases if one not in self.releases]
+        of_all = {one.number for one in other.releases if not one.robots}
+        unlisted = other.releases[0].number if len(other.releases) >= RECENT else -1
+
+        def is_lost(key: Key, robot: str) -> bool:
+            if (number := other.ended.get(key)) is None:
+                return False
+            is_in_doubt = number in of_all or (robot == me and number <= unlisted)
+            return is_in_doubt and not any(robot in x.robots and x.number >= number for x in news)
+
+        stops = {}
+        for old, stop in self.open.items():
+            for robot in filter(stop.holds, stop.robots if stop.is_by_name else ()):
+                key = old
+                while is_lost(key, robot):
+                    key = key_of(key, robot)  # Every member derives the same stop.
+                if key != old:
+                    stops[key] = OpenStop(stop.request_id, (robot,))
+        return stops
+
     def folded(self) -> Stops:
         """Return the table with one new stop of each kind in place of all open ones."""
         stops = {}
