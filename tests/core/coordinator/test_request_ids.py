@@ -130,9 +130,33 @@ def test_request_ids_count_while_their_task_is_open_and_for_a_week_afterwards() 
     ledger.apply(CancelTask('off', 'task_0001', 11 * DAY_S))
     for day in (11, 17.9):
         work_on(day)
-    assert 'task_0001' not in ledger.tasks and ledger.answer_to('first').task_id == 'task_0001'
+    assert 'task_0001' not in ledger.tasks
+    assert ledger.answer_to('first').task_id == ledger.answer_to('wait').task_id == 'task_0001'
     work_on(30)
-    assert ledger.answer_to('first') is None
+    assert ledger.answer_to('first') is ledger.answer_to('wait') is None
+
+
+def test_the_leader_says_when_the_limit_makes_it_forget_an_id_early(monkeypatch) -> None:
+    monkeypatch.setattr(receipts, 'MOST_OF_TASKS', 20)
+    monkeypatch.setattr(oblivion, 'KEPT', 1)
+    monkeypatch.setattr(oblivion, 'WORTH', 1)
+    ledger, alerts = Ledger(), []
+    leader = Oblivion(ledger, WEEK_S, alerts.append)
+
+    def work_on(day: float) -> None:
+        at = day * DAY_S
+        for name in (f'{day} {number}' for number in range(5)):
+            task_id = ledger.apply(SubmitTask(name, TaskSpec(kind='go_to'), at)).response.task_id
+            ledger.apply(CancelTask(f'{name} off', task_id, at))
+        ledger.apply(leader.due(Instant(steady=at, node=at + 3600)))
+
+    for day in (1, 2, 3):
+        work_on(day)
+    assert ledger.answer_to('1 0') and not alerts
+    work_on(4)
+    assert not ledger.answer_to('1 0') and [one.is_active for one in alerts] == [True]
+    work_on(30)
+    assert [one.is_active for one in alerts] == [True, False]
 
 
 def test_a_flood_of_lane_requests_is_bounded_and_displaces_no_task() -> None:

@@ -353,6 +353,11 @@ MEMBER_ALERTS = {
         "The leader's team file still lists robots that `muster recover` removed",
         "Delete the lost robots' data folders and remove them from the team file",
     ),
+    'request_ids_forgotten': AlertKind(
+        'The team has reached its [limit](docs/design/architecture.md#retention) of request ids, '
+        'and forgets the oldest before `request_days` are over',
+        'Repeat no request that is as old as the alert says, and lower `request_days`',
+    ),
     'too_many_requests': AlertKind(
         'Requests come faster than the robot reads them, beyond the '
         '[limit](docs/reference/limits.md); the oldest are dropped',

@@ -134,6 +134,7 @@ KINDS = {
     'task_keeps_restarting': IncidentKind('{name} keeps starting over'),
     'tasks_blocked': IncidentKind('Tasks are held up by {name}'),
     'team_recovered': IncidentKind('The team file lists lost robots', 'low', is_shared=True),
+    'request_ids_forgotten': IncidentKind('Request ids are forgotten early', 'low', '', True),
     'too_many_requests': IncidentKind('Requests come too fast', is_shared=True),
     'two_teams': IncidentKind('The team has split in two', 'critical', is_shared=True),
     'unknown_work': IncidentKind('No robot knows how to do {name}'),

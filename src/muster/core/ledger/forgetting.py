@@ -11,8 +11,9 @@ open tasks depend on. The archives keep them, and `--after` may still name them,
 remembers the newest 20,000 that failed or were cancelled. Removal is a log entry, so replicas with
 different settings cannot diverge.
 
-A request id is recognised for `request_days`, for at most 250,000 requests about tasks and 20,000
-others. A report that only renews a station's state is neither counted nor archived.
+A request id is recognised while its task is open and for `request_days` afterwards, for at most
+250,000 requests about tasks and 20,000 others. A report that only renews a station's state is
+neither counted nor archived.
 """
 
 from __future__ import annotations

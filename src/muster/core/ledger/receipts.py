@@ -12,6 +12,7 @@ from __future__ import annotations
 import hashlib
 import struct
 import zlib
+from collections.abc import Iterable
 from functools import lru_cache
 from itertools import chain, islice, takewhile
 
@@ -42,6 +43,8 @@ _KEY_BYTES = 8
 _FIELDS = struct.Struct('<IiI')
 """Digest of the work; number of the task, 0 for none, -1 if refused; team time in minutes."""
 _SIZE = _KEY_BYTES + _FIELDS.size
+_ABOUT = struct.Struct(f'<{_KEY_BYTES + 4}xiI')
+"""Reads only the task and the time of a whole receipt."""
 _ENCODER = msgspec.msgpack.Encoder(order='deterministic')
 
 
@@ -151,6 +154,22 @@ class Receipts:
             )
             for receipt in list(old):
                 del table[receipt[:_KEY_BYTES]]
+
+    def oldest_due(self, since: float, tasks: Iterable[TaskId]) -> float | None:
+        """The date [s] of the oldest receipt that must stay: one about these tasks, or about a
+        task with a receipt dated `since` or later."""
+        minute, due = _minute(since), set(map(task_number, tasks))
+        packed = b''.join(self._of_tasks.values())
+        due.update(number for number, at in _ABOUT.iter_unpack(packed) if at >= minute)
+        return next(
+            (60.0 * at for number, at in _ABOUT.iter_unpack(packed) if number in due), None
+        )
+
+    def newest_displaced(self, more: int) -> float | None:
+        """The date [s] of the newest receipt about a task that so many more would displace."""
+        count = max(len(self._of_tasks) + more - MOST_OF_TASKS, 0)
+        displaced = (_ABOUT.unpack(one)[1] for one in islice(self._of_tasks.values(), count))
+        return max((60.0 * minute for minute in displaced), default=None)
 
     def _keep(self, receipt: bytes) -> None:
         is_of_task = _FIELDS.unpack_from(receipt, _KEY_BYTES)[1] > 0

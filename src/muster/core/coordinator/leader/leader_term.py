@@ -106,7 +106,7 @@ class LeaderTerm(abc.ABC):
             (config, sites or SiteLibrary()),
         )
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
-        self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
+        self._oblivion = Oblivion(replica.ledger, config.request_memory_s, outbox.warn)
         self._house_kept_at = -math.inf
         self._planner = Planner(config, replica.ledger)
         parts = config, replica, outbox, self._planner, time.now, group, is_top
@@ -117,8 +117,9 @@ class LeaderTerm(abc.ABC):
         is_ready = self._is_ready()
         self._reception.requested(request, self._time.now, is_ready)
 
-    def end(self) -> None:  # noqa: B027
+    def end(self) -> None:
         """Clear the alerts that last only for this term."""
+        self._oblivion.clear_alert()
 
     def site_changed(self) -> None:
         """Judge and plan by the site that the configuration has now."""

@@ -192,6 +192,7 @@ class Leadership(LeaderTerm):
         self._auctioneer.allocated(event, now)
 
     def end(self) -> None:
+        super().end()
         self._auctioneer.end()
 
     def claimed(self, robot: RobotId, claim: Claim, now: Instant) -> None:

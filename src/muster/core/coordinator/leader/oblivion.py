@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 
+from muster.core.coordinator.base.effects import Warn
 from muster.core.ledger.commands import ForgetTasks
 from muster.core.ledger.forgetting import ANSWERS, long_over
 from muster.core.ledger.ledger import Ledger
@@ -24,6 +25,11 @@ WORTH = 50
 """Fewer are not worth an entry in the log."""
 LOOK_S = 10.0
 """[s] between two looks at which have become old."""
+FORGOTTEN = (
+    'the team has reached its limit of remembered request ids, and forgets those from {:.1f} days '
+    'ago, so a repetition of one would act again; repeat no request that old, and lower '
+    'retention.request_days in the team file'
+)
 
 
 class Oblivion:
@@ -32,9 +38,16 @@ class Oblivion:
     Parameters
     ----------
     request_memory_s : [s] for which request ids are recognised; 0 in a group that takes none.
+    warn : raises and clears the alert that ids are forgotten before their time.
     """
 
-    def __init__(self, ledger: Ledger, request_memory_s: float = 0.0) -> None:
+    def __init__(
+        self,
+        ledger: Ledger,
+        request_memory_s: float = 0.0,
+        warn: Callable[[Warn], None] = lambda alert: None,
+    ) -> None:
+        self._warn, self._is_warning = warn, False
         self._request_memory_s = request_memory_s
         self._ledger = ledger
         self._looked_at = -math.inf
@@ -56,11 +69,32 @@ class Oblivion:
         old = long_over(ledger, KEPT, before)
         if (len(old) < WORTH and not has_surplus) or any(task.id in awaited for task in old):
             return None
-        return ForgetTasks(KEPT, before, now.node, self._remember_s(now))
+        remember_s = self._review_receipts(now) if self._request_memory_s else 0.0
+        return ForgetTasks(KEPT, before, now.node, remember_s)
 
-    def _remember_s(self, now: Instant) -> float:
-        """Receipts expire by age, so all stay that may be about an open task."""
-        if not self._request_memory_s:
-            return 0.0
-        oldest = min((one.submitted_at for one in self._ledger.open_tasks()), default=now.node)
-        return self._request_memory_s + max(now.node - oldest, 0.0)
+    def clear_alert(self) -> None:
+        """Call it also when the term ends."""
+        if self._is_warning:
+            self._is_warning = False
+            self._warn(Warn('request_ids_forgotten', False, 'this robot forgets no id early'))
+
+    def _review_receipts(self, now: Instant) -> float:
+        """Return for how long [s] receipts must stay, and warn if their limit forbids that.
+
+        They expire by age. The receipt of the request that made a task is dated after that task's
+        end, so all receipts about the task stay for as long as that one.
+        """
+        ledger, memory_s = self._ledger, self._request_memory_s
+        since = time_ago(now.node, memory_s, ledger.time_steps)
+        answered = (one.task_id for one in ledger.requests.values())
+        due = ledger.receipts.oldest_due(since, (*ledger.tasks, *answered))
+        lost = ledger.receipts.newest_displaced(len(ledger.requests) - ANSWERS * KEPT)
+        if due is None or lost is None or lost < due:
+            self.clear_alert()
+        elif not self._is_warning:
+            self._is_warning = True
+            days = (now.node - lost) / 86400
+            self._warn(Warn('request_ids_forgotten', True, FORGOTTEN.format(days)))
+        oldest = min((one.submitted_at for one in ledger.open_tasks()), default=now.node)
+        # Half a minute more, because receipts are dated in whole minutes.
+        return memory_s + max(now.node - oldest, 0.0 if due is None else since - due + 30.0, 0.0)
