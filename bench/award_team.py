@@ -327,6 +327,7 @@ class AwardTeam:
             write_keys(self._folder / 'five.keys', self._keys)
         path.write_text(
             f'team: five\nworld: grid.yaml\n{keys}robots:\n{robots}'
+            'body: {radius_m: 0.25, deceleration: 0.8}\n'
             'skills:\n  go_to: {requires: [walk], stops: [1, 8]}\n'
             f'motion: {{speed: {0.11 * self._side:g}}}\n'
             f'coordination: {{timing: {self._timing}, schedule_capacity: {CAPACITY}}}\n'

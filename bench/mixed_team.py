@@ -275,6 +275,7 @@ class MixedTeam:
             'team': 'mixed',
             'world': 'hall.yaml',
             'robots': robots,
+            'body': {'radius_m': 0.25, 'deceleration': 0.8},
             'vda5050': {'broker': broker | {'ca_file': self._ca_file}, 'vehicles': vehicles},
             'skills': {
                 'go_to': {'requires': ['walk'], 'stops': [1, 8]},

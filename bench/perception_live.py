@@ -216,6 +216,7 @@ def walk_blind(
         'team': 'perception',
         'world': 'world.yaml',
         'robots': [robot],
+        'body': {'radius_m': 0.25, 'deceleration': 0.8},
         'skills': {'go_to': {}},
     }
     for name, content in (('world', world), ('team', team | {'coordination': {'timing': 'wifi'}})):

@@ -106,6 +106,7 @@ class ServedTeam:
             'inspect': {'requires': ['walk']},
         }
         team = {'team': 'served', 'world': 'hall.yaml', 'robots': robots, 'skills': skills}
+        team['body'] = {'radius_m': 0.25, 'deceleration': 0.8}
         team['coordination'] = {'timing': timing}
         team |= {'stations': stations} if stations else {}
         (folder / 'hall.yaml').write_text(WORLD)

@@ -47,4 +47,4 @@ def test_the_check_notes_where_fetching_a_load_could_cost_the_majority(
     tmp_path, robots, retreat_m, count
 ):
     Site(tmp_path, squads='a' * robots, retreat_m=retreat_m)
-    assert len(check_file(tmp_path / 'team.yaml').notes) == count
+    assert sum('retreat_m' in one for one in check_file(tmp_path / 'team.yaml').notes) == count

@@ -66,6 +66,7 @@ def team_file(tmp_path: Path) -> Path:
             team: trio
             world: hall.yaml
             coordination: {timing: wifi}
+            body: {radius_m: 0.25, deceleration: 0.8}
             robots:
               - {name: r1, squad: alpha, start: [0, 0, 0], capabilities: [walk]}
               - {name: r2, squad: alpha, start: [1, 0, 0], capabilities: [walk]}

@@ -167,6 +167,7 @@ class Halls:
                 for name, at in self.starts.items()
             ],
             'witnesses': [{'name': x, 'squad': squads[x]} for x in squads if x not in ALL],
+            'body': {'radius_m': 0.25, 'deceleration': 0.8},
             'skills': {'go_to': {'stops': [1, 8]}},
             'coordination': {'timing': 'wifi'},
         }

@@ -13,7 +13,6 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.sites.unstated_bounds import unbounded_policies, unstated_body
 
-SUBNET = {'network': 'subnet'}
 BODY = {'body': {'radius_m': 0.3, 'deceleration': 0.5}}
 
 
@@ -27,18 +26,20 @@ def read(folder, robot=(), **more):
 @pytest.mark.parametrize(
     ('robot', 'more', 'lacking'),
     [
-        ({}, {}, []),
-        ({}, SUBNET, ['radius_m', 'deceleration']),
-        ({}, SUBNET | BODY, []),
-        ({'model': 'booster_t1'}, SUBNET, []),
-        ({'body': {'radius_m': 0.3}}, SUBNET, ['deceleration']),
-        ({'sensors': ['people']}, SUBNET | BODY | {'people': {'field_m': 1}}, ['view_deg']),
-        ({'sensors': ['people']}, SUBNET | BODY | {'people': {'view_deg': 360}}, []),
+        ({}, {}, ['radius_m', 'deceleration']),
+        ({}, {'network': 'subnet'}, ['radius_m', 'deceleration']),
+        ({}, BODY, []),
+        ({'model': 'booster_t1'}, {}, []),
+        ({'body': {'radius_m': 0.3}}, {}, ['deceleration']),
+        ({'sensors': ['people']}, BODY, ['view_deg']),
+        ({}, BODY | {'people': {'field_m': 1}}, ['view_deg']),
+        ({'ladders': ['head_people']}, BODY | {'people': {'field_m': 1}}, []),
+        ({'sensors': ['people']}, BODY | {'people': {'view_deg': 360}}, []),
     ],
 )
 def test_a_real_robot_needs_its_bounds(tmp_path, robot, more, lacking):
-    team, _ = read(tmp_path, robot, **more)
-    gap = unstated_body(team, team.robots[0])
+    team, world = read(tmp_path, robot, **more)
+    gap = unstated_body(team, team.robots[0], world, tmp_path)
     assert [key for key in ('radius_m', 'deceleration', 'view_deg') if key in gap] == lacking
 
 
@@ -46,8 +47,8 @@ def test_a_real_robot_needs_its_bounds(tmp_path, robot, more, lacking):
 def test_a_model_file_may_state_them(tmp_path, stated):
     model = yaml.safe_load(find_config('unitree_g1', 'robots').read_text(encoding='utf-8'))
     (tmp_path / 'own.yaml').write_text(json.dumps(model | stated))
-    team, _ = read(tmp_path, {'model': 'own.yaml'})
-    assert bool(unstated_body(team, team.robots[0])) != bool(stated)
+    team, world = read(tmp_path, {'model': 'own.yaml'})
+    assert bool(unstated_body(team, team.robots[0], world, tmp_path)) != bool(stated)
     assert team.body_of(team.robots[0]).deceleration == stated.get('deceleration', 0.8)
 
 

@@ -296,7 +296,8 @@ def _check_team(
     findings += _check_ladders(team, path)
     unbounded = (x for one in team.robots for x in unbounded_policies(team, one, path.parent))
     findings += _in(path, (Finding(Severity.ERROR, 'policy_unbounded', x) for x in unbounded))
-    for gap in filter(None, dict.fromkeys(unstated_body(team, one) for one in team.robots)):
+    gaps = (unstated_body(team, one, world, path.parent) for one in team.robots)
+    for gap in filter(None, dict.fromkeys(gaps)):
         notes.append(f'{gap}. Until then, such a robot works only in simulation')
     for name in dict.fromkeys(robot.gait for robot in team.robots if robot.gait):
         gait_file = find_config(name, 'gaits', beside=path.parent)

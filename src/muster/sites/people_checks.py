@@ -30,7 +30,7 @@ def check_people(team: Team, world: World, folder: Path) -> Iterator[Finding]:
         return
     unnamed = [one for one in team.robots if 'people' not in one.sensors]
     ladders = {name for one in unnamed for name in team.ladders_of(one)}
-    cameras = {name for name in ladders if _finds_people(name, folder)}
+    cameras = {name for name in ladders if finds_people(name, folder)}
     by_camera = [one.name for one in unnamed if cameras.intersection(team.ladders_of(one))]
     without = [one.name for one in unnamed if one.name not in by_camera]
     if without and is_kept:
@@ -71,7 +71,8 @@ def people_notes(team: Team, world: World) -> Iterator[str]:
     yield text
 
 
-def _finds_people(ladder: str, folder: Path) -> bool:
+def finds_people(ladder: str, folder: Path) -> bool:
+    """Whether a ladder file makes a camera a source of people."""
     from muster.models.serving.ladder_file import LadderFile  # Most teams need no model code.
 
     try:

@@ -14,26 +14,31 @@ from muster.core.site.sizes import RADIUS
 from muster.core.types import ConfigurationError
 from muster.models.serving.ladder_file import LadderFile
 from muster.runtime.files.share import find_config
-from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team
+from muster.runtime.files.team_file import SHIPPED_MODELS, People, RobotEntry, Team
+from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import read_yaml
+from muster.runtime.separation import keeps_separation
+from muster.sites.people_checks import finds_people
 
 
-def unstated_body(team: Team, robot: RobotEntry) -> str:
+def unstated_body(team: Team, robot: RobotEntry, world: World, folder: Path) -> str:
     """What a real robot must be told before it works, with the remedy; empty for nothing.
 
-    The defaults under `body` are those of the shipped models. A robot that names no model counts
-    as one of those only while its team stays on one computer.
+    The defaults under `body` are those of the shipped models, so they count only for a robot that
+    names one. A camera has its own view; that of a driver of `people` must be stated.
     """
-    is_spread, stated = team.network != 'localhost', team.body.model_fields_set
+    stated, people = team.body.model_fields_set, team.people or People()
     is_shipped = robot.model in SHIPPED_MODELS
-    has_defaults = is_shipped and ('model' in robot.model_fields_set or not is_spread)
+    has_defaults = is_shipped and 'model' in robot.model_fields_set
     has_radius = 'radius_m' in stated or RADIUS in robot.amounts
-    senses_people = team.people is not None and 'people' in robot.sensors
-    has_view = team.people is not None and 'view_deg' in team.people.model_fields_set
+    needs_driver = 'people' in robot.sensors or (
+        keeps_separation(people.config().distance_m, world)
+        and not any(finds_people(name, folder) for name in team.ladders_of(robot))
+    )
     lacks = {
         'body.radius_m': not (has_defaults or has_radius),
         'body.deceleration': not (has_defaults or 'deceleration' in stated),
-        'people.view_deg': is_spread and senses_people and not has_view,
+        'people.view_deg': needs_driver and 'view_deg' not in people.model_fields_set,
     }
     if not (keys := [key for key, is_lacking in lacks.items() if is_lacking]):
         return ''

@@ -183,7 +183,7 @@ class RobotEntry(MemberEntry):
 
     model: str = Field(default='unitree_g1', min_length=1)
     """`unitree_g1`, `booster_t1`, or the path of a [robot model
-    file](docs/reference/files.md#robot-model-files)."""
+    file](docs/reference/files.md#robot-model-files). The default counts only in simulation."""
     start: tuple[float, float, Angle]
     """x [m], y [m], yaw [rad] at the start, map frame."""
     level: str = ''
@@ -514,7 +514,8 @@ class People(Strict):
     sight_m: float = Field(default=PeopleConfig.sight_m, ge=1, le=50)
     """[m] Within which a robot senses a person whom nothing hides."""
     view_deg: float = Field(default=PeopleConfig.view_deg, ge=30, le=360)
-    """The width of its field of view, around its heading."""
+    """The width of its field of view, around its heading. A real robot with a driver of `people`
+    takes no work until this is stated."""
 
     def config(self) -> PeopleConfig:
         return PeopleConfig(**self.model_dump())
