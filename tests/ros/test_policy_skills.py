@@ -135,12 +135,12 @@ def start_arm(robots, wire, bodies, tmp_path):
     ramp = np.array([[[0, index] for index in range(LENGTH)]], np.float32)
     weights = {'ramp': ramp, 'mask': np.array([1, 0], np.float32), 'first': np.array([0])}
     write_onnx(tmp_path / 'act.onnx', GRAPH, **weights)
-    ladder = write_ladder(tmp_path, 'act', 'act.onnx')
+    ladder = write_ladder(tmp_path, 'act', 'act.onnx', least=-1.0, most=2.0 * LENGTH)
     command = [sys.executable, '-m', 'muster.ros.inference_process', '--robot', 'r1']
 
     def start(kind):
         robots.only('r1')
-        skills = SKILLS.format(message=kind.__name__)
+        skills = SKILLS.format(message=kind.__name__) + 'ladders: [act.yaml]\n'
         robots.team_file.write_text(robots.team_file.read_text() + skills)
         arm = Arm(wire, kind)
         robots.start('r1', prelude=FREEZE.format(flag=str(tmp_path / 'frozen')) + STALL)

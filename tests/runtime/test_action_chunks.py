@@ -61,7 +61,7 @@ class Robot:
 
     def __init__(self, duration_s=1.0, skill=None, **policy):
         declared = SkillEntry(stops=(0, 1), duration_s=duration_s, policy=POLICY | policy)
-        self.entry = declared.policy
+        self.entry, self.bounds = declared.policy, (-1e4, 1e4)
         self.now, self.latency_s, self.problem = 100.0, 0.03, ''
         self.answer = lambda number: Reply(chunk_of(number))
         self.positions = {'knee': 3.0, 'wrist': 2.0, 'elbow': 1.0}
@@ -251,6 +251,8 @@ def test_a_done_topic_ends_the_task_at_once_unless_it_spoke_before():
     ('reply', 'words'),
     [
         (Reply({'actions': np.array([[0, 0], [0, math.nan]])}), 'NaN or infinite'),
+        (Reply({'actions': np.array([[0, 0], [0, 2e4]])}), 'from 0 to 20000'),
+        (Reply({'actions': np.array([[-2e4, 0], [0, 0]])}), 'from -20000 to 0'),
         (Reply({'actions': np.zeros((1, 8, 3))}), '(1, 8, 3), but must have (steps, 2)'),
         (Reply({'actions': np.zeros((0, 2))}), '(0, 2)'),
         (Reply({'actions': np.zeros(2)}), '(2,)'),

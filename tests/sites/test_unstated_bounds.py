@@ -11,7 +11,7 @@ import yaml
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
-from muster.sites.unstated_bounds import unbounded_policies, unstated_body
+from muster.sites.unstated_bounds import policy_bounds, unbounded_policies, unstated_body
 
 BODY = {'body': {'radius_m': 0.3, 'deceleration': 0.5}}
 
@@ -74,4 +74,10 @@ def test_a_policy_needs_bounds(tmp_path, bounds, is_bounded):
     policy = {'ladder': 'act', 'joints': ['elbow'], 'rate_hz': 30, 'topic': 'arm'}
     skills = {'fold': {'duration_s': 3, 'policy': policy}}
     team, _ = read(tmp_path, ladders=['act.yaml'], skills=skills)
-    assert bool([*unbounded_policies(team, team.robots[0], tmp_path)]) != is_bounded
+    found = policy_bounds(team, team.robots[0], tmp_path)
+    assert bool([*unbounded_policies(found)]) != is_bounded
+    mate = {'name': 'r2', 'start': [2, 0, 0], 'ladders': ['act.yaml']}
+    team, _ = read(tmp_path, skills=skills, robots=[{'name': 'r1', 'start': [0, 0, 0]}, mate])
+    assert policy_bounds(team, team.robots[0], tmp_path) == found
+    team, _ = read(tmp_path, skills=skills)
+    assert [*unbounded_policies(policy_bounds(team, team.robots[0], tmp_path))]

@@ -18,6 +18,8 @@ from numpy.typing import NDArray
 from muster.runtime.files.policy_entry import PolicyEntry
 
 Tensors = Mapping[str, NDArray[Any]]
+Range = tuple[float, float]
+"""The smallest and the largest valid value."""
 
 
 @dataclass(frozen=True)
@@ -68,6 +70,8 @@ class PolicyLink(Protocol):
     """Connects a policy to its sensors and its ladder. No method waits."""
 
     entry: PolicyEntry
+    bounds: Range
+    """Of the actions that may be played, whichever node or model gives them."""
 
     def why_not_ready(self) -> str:
         """Why the ladder or the controller cannot be reached, with the remedy; else empty."""

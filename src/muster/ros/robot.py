@@ -70,7 +70,7 @@ from muster.runtime.stop_file import StopFile
 from muster.runtime.stray_data import take_strays
 from muster.runtime.team_keys import missing_keys, path_of
 from muster.sites.place_kinds import require_known_kinds
-from muster.sites.unstated_bounds import unbounded_policies, unstated_body
+from muster.sites.unstated_bounds import policy_bounds, unbounded_policies, unstated_body
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -130,7 +130,8 @@ class Robot:
         capabilities = config.profile.capabilities
         mappings = {} if is_witness else call_mappings(team_file, team_model, robot, capabilities)
         entry = None if is_witness else team_model.robot(robot)
-        if entry and (mistakes := list(unbounded_policies(team_model, entry, team_file.parent))):
+        bounds = policy_bounds(team_model, entry, team_file.parent) if entry else {}
+        if mistakes := list(unbounded_policies(bounds)):
             raise file_error(team_file, mistakes)
         policies = {} if is_witness else policy_skills(team_file, team_model, capabilities)
         if problem := missing_keys(team_model, team_file) or exposure(team_model, os.environ):
@@ -267,7 +268,7 @@ class Robot:
             self._skills.teach(host.skills)
         if policies:
             policy_host = PolicyHost(
-                self._skills, policies, self._skills.skills, self._skills.site_time
+                self._skills, policies, bounds, self._skills.skills, self._skills.site_time
             )
             self._skills.use_policies(policy_host)
             self._skills.teach(policy_host.skills)

@@ -43,7 +43,7 @@ The findings, by their `rule` and severity:
   reached without a lift. It is checked once the world has no errors.
 - `robot_model`: error. A robot model does not fit its description, gait or policies.
 - `unguarded_command`: warning. A machine's command cannot be withdrawn, or has no `done`.
-- `policy_unbounded`: error. The ladder of a skill's policy has no `least` or `most` for actions.
+- `policy_unbounded`: error. No ladder file of the team bounds the actions of a skill's policy.
 - `no_walking_policy`: warning. A `dynamic` robot's model has no policy.
 - `team_too_large`: warning. The team has more robots than one leader serves.
 - `skill_unusable`: warning. No robot has what a skill requires, or its `stops` fit no task.
@@ -93,7 +93,7 @@ from muster.sites.model_checks import model_mistakes
 from muster.sites.people_checks import check_people, people_notes
 from muster.sites.radio_checks import radio_notes
 from muster.sites.team_checks import check_tasks, check_team
-from muster.sites.unstated_bounds import unbounded_policies, unstated_body
+from muster.sites.unstated_bounds import policy_bounds, unbounded_policies, unstated_body
 from muster.sites.vehicle_checks import check_vehicles
 from muster.sites.world_checks import (
     BAD_NUMBER,
@@ -294,7 +294,8 @@ def _check_team(
         except ConfigurationError as error:
             findings += findings_of(equipment_file, error)
     findings += _check_ladders(team, path)
-    unbounded = (x for one in team.robots for x in unbounded_policies(team, one, path.parent))
+    bounds = (policy_bounds(team, one, path.parent) for one in team.robots)
+    unbounded = dict.fromkeys(x for one in bounds for x in unbounded_policies(one))
     findings += _in(path, (Finding(Severity.ERROR, 'policy_unbounded', x) for x in unbounded))
     gaps = (unstated_body(team, one, world, path.parent) for one in team.robots)
     for gap in filter(None, dict.fromkeys(gaps)):

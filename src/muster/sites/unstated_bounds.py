@@ -6,12 +6,13 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
 from muster.core.site.sizes import RADIUS
 from muster.core.types import ConfigurationError
+from muster.execution.policy_link import Range
 from muster.models.serving.ladder_file import LadderFile
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import SHIPPED_MODELS, People, RobotEntry, Team
@@ -48,25 +49,36 @@ def unstated_body(team: Team, robot: RobotEntry, world: World, folder: Path) -> 
     )
 
 
-def unbounded_policies(team: Team, robot: RobotEntry, folder: Path) -> Iterator[str]:
-    """A mistake for each policy of a robot whose ladder file lets it command any position."""
+def policy_bounds(team: Team, robot: RobotEntry, folder: Path) -> dict[str, Range]:
+    """The range of the actions of each policy that a robot is capable of, by task kind.
+
+    The robot's own ladder files come first, and then those of teammates, which may answer for it.
+    A policy whose ladder is in none of them is unbounded.
+    """
     policies = {
         kind: skill.policy
         for kind, skill in team.skills.items()
         if skill.policy is not None and {*skill.requires} <= {*robot.capabilities}
     }
-    ladders = {}
-    for name in team.ladders_of(robot) if policies else ():
+    names = (name for one in (robot, *team.robots) for name in team.ladders_of(one))
+    files: dict[str, LadderFile] = {}
+    for name in dict.fromkeys(names) if policies else ():
         with suppress(ConfigurationError):  # The robot and `muster check` report that themselves.
             file = read_yaml(find_config(name, 'ladders', folder), LadderFile)
-            ladders[file.ladder] = name, file
-    for kind, policy in policies.items():
-        if policy.ladder in ladders:
-            (name, file), output = ladders[policy.ladder], policy.actions_output
-            given = (file.least, file.most)
-            bounds = (x.get(output, math.inf) if isinstance(x, dict) else x for x in given)
-            if not all(map(math.isfinite, bounds)):
-                yield (
-                    f'skills.{kind}.policy: nothing bounds its actions; give {name} the range of '
-                    f'the joints, as in `least: {{{output}: -3}}` and `most: {{{output}: 3}}`'
-                )
+            files.setdefault(file.ladder, file)
+    return {
+        kind: files[one.ladder].range_of(one.actions_output)
+        if one.ladder in files
+        else (-math.inf, math.inf)
+        for kind, one in policies.items()
+    }
+
+
+def unbounded_policies(bounds: Mapping[str, Range]) -> Iterator[str]:
+    """A mistake for each policy that could command any position."""
+    for kind in (kind for kind, one in bounds.items() if not all(map(math.isfinite, one))):
+        yield (
+            f'skills.{kind}.policy: nothing bounds its actions; list the file of its ladder under '
+            '`ladders`, and give that file the range of the joints, as in `least: {actions: -3}` '
+            'and `most: {actions: 3}`'
+        )

@@ -169,6 +169,12 @@ class LadderFile(Strict):
     rungs: tuple[RungEntry, ...] = Field(min_length=1)
     """Models, best first."""
 
+    def range_of(self, output: str) -> tuple[float, float]:
+        """The smallest and the largest valid value of an output."""
+        least = self.least.get(output, -math.inf) if isinstance(self.least, dict) else self.least
+        most = self.most.get(output, math.inf) if isinstance(self.most, dict) else self.most
+        return least, most
+
     @property
     def limits_speed(self) -> bool:
         """`slows_body`, or its default."""

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import logging
-import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -259,9 +258,7 @@ def _examiner(file: LadderFile, signature: Signature) -> Examiner:
     stuck_calls = file.stuck_calls if is_checked else 0
 
     def bounds(name: str) -> Bounds:
-        least = file.least.get(name, -math.inf) if isinstance(file.least, dict) else file.least
-        most = file.most.get(name, math.inf) if isinstance(file.most, dict) else file.most
-        return Bounds(least, most, stuck_calls, 'detections' in file.compare.values())
+        return Bounds(*file.range_of(name), stuck_calls, 'detections' in file.compare.values())
 
     is_named = isinstance(file.least, dict) or isinstance(file.most, dict)
     by_output = [(f'its output {one.name}', bounds(one.name)) for one in signature.outputs]

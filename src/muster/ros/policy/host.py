@@ -14,7 +14,7 @@ from muster_msgs.srv import InferTensors
 from rclpy.node import Node
 
 from muster.core.types import ConfigurationError
-from muster.execution.policy_link import JointCommand, PolicyLink
+from muster.execution.policy_link import JointCommand, PolicyLink, Range
 from muster.execution.skills import SkillFactory
 from muster.ros.base import names, qos
 from muster.ros.policy.joint_output import JointOutput, trajectory_messages
@@ -49,6 +49,7 @@ class PolicyHost:
 
     Parameters
     ----------
+    bounds : of the actions, by task kind.
     installed : the robot's other skills. Its `go_to` walks to the stop.
     clock : [s] that passes as fast as the site's time.
     """
@@ -57,6 +58,7 @@ class PolicyHost:
         self,
         node: Node,
         skills: Mapping[str, SkillEntry],
+        bounds: Mapping[str, Range],
         installed: Mapping[str, SkillFactory],
         clock: Callable[[], float],
     ) -> None:
@@ -69,7 +71,11 @@ class PolicyHost:
         self._outputs = {kind: JointOutput(node, entry) for kind, entry in entries.items()}
         self._links = {
             kind: RosPolicyLink(
-                entry, client, PolicySensors(node, entry, clock), self._outputs[kind].why_unheard
+                entry,
+                bounds[kind],
+                client,
+                PolicySensors(node, entry, clock),
+                self._outputs[kind].why_unheard,
             )
             for kind, entry in entries.items()
         }

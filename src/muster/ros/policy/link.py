@@ -12,7 +12,7 @@ from typing import Any
 
 from muster_msgs.srv import InferTensors
 
-from muster.execution.policy_link import Reply, Tensors
+from muster.execution.policy_link import Range, Reply, Tensors
 from muster.models.selection.signature import BAD_INPUT
 from muster.ros.inference.tensors import from_named, to_named
 from muster.ros.policy.sensors import PolicySensors
@@ -48,11 +48,12 @@ class RosPolicyLink:
     def __init__(
         self,
         entry: PolicyEntry,
+        bounds: Range,
         client: Any,
         sensors: PolicySensors,
         why_unheard: Callable[[], str],
     ) -> None:
-        self.entry = entry
+        self.entry, self.bounds = entry, bounds
         self.read, self.image = sensors.read, sensors.image
         self._client, self._sensors, self._why_unheard = client, sensors, why_unheard
         self._caller = ''

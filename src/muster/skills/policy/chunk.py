@@ -12,7 +12,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
-from muster.execution.policy_link import Tensors
+from muster.execution.policy_link import Range, Tensors
 from muster.runtime.files.policy_entry import PolicyEntry
 
 DONE_ABOVE = 0.5
@@ -29,7 +29,7 @@ class Chunk:
     """The rest of the chunk, which bridges the time until a late reply."""
 
 
-def read_chunk(entry: PolicyEntry, outputs: Tensors) -> Chunk:
+def read_chunk(entry: PolicyEntry, outputs: Tensors, bounds: Range) -> Chunk:
     """Raises ConfigurationError if any part of the outputs could not be played."""
     given = _output(entry, outputs, 'actions_output')
     actions = given[0] if given.ndim == 3 and len(given) == 1 else given
@@ -38,6 +38,13 @@ def read_chunk(entry: PolicyEntry, outputs: Tensors) -> Chunk:
             f'{entry.actions_output} of the ladder {entry.ladder} has the shape {given.shape}, '
             f'but must have (steps, {len(entry.joints)}), with a column for each of joints; '
             'correct joints or the model'
+        )
+    least, most = float(actions.min()), float(actions.max())
+    if least < bounds[0] or most > bounds[1]:
+        raise ConfigurationError(
+            f'{entry.actions_output} of the ladder {entry.ladder} reaches from {least:g} to '
+            f"{most:g}, but this robot's ladder file allows {bounds[0]:g} to {bounds[1]:g}; check "
+            'which model has answered, or correct least and most'
         )
     count, is_last = min(entry.steps or len(actions), len(actions)), False
     if entry.done_output:

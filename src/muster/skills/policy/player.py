@@ -165,7 +165,7 @@ class PolicyPlayer:
             self._due_at = now + RETRY_S
         else:
             self._latencies.append(now - self._asked_at)
-            self._adopt(entry, read_chunk(entry, reply.outputs), now)
+            self._adopt(entry, read_chunk(entry, reply.outputs, link.bounds), now)
 
     def _adopt(self, entry: PolicyEntry, chunk: Chunk, now: float) -> None:
         if not self._steps:

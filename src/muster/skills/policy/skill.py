@@ -10,8 +10,9 @@ Failures have these results.
 - The ladder gives its safe output or an old one, or replies after `timeout_s`: Nothing is played,
   and the robot asks again.
 - These last 5 s longer than `timeout_s`: `NO_POLICY`, with the cause. Other robots may try.
-- The ladder refuses the inputs; an image cannot be decoded; actions are non-finite or have the
-  wrong shape: `POLICY_MISMATCH`. No step of that chunk is played, and the task uses a retry.
+- The ladder refuses the inputs; an image cannot be decoded; actions are non-finite, out of bounds
+  or of the wrong shape: `POLICY_MISMATCH`. No step of that chunk is played, and the task uses a
+  retry.
 - The done signal does not come: `NOT_DONE`, and the task uses a retry.
 """
 
