@@ -16,6 +16,7 @@ from muster.core.types import ConfigurationError
 from muster.runtime.files.local_time import with_local_zone
 from muster.runtime.files.share import find_config
 from muster.runtime.files.world_file import World, read_stored_world, read_world
+from muster.simulation.referees.referee import InvariantViolationError
 from muster.sites.derivation import derive_roadmap
 from muster.sites.world_checks import check_world
 from muster.sites.writing import world_text
@@ -174,6 +175,52 @@ def test_an_idle_robot_has_left_when_an_area_closes(tmp_path, set_zone):
     with VirtualTeam(file, start=AT_14 - 50) as team:
         team.run(AT_14 - team.now)
         assert not 1.8 < team.pose('r1').x < 12.2
+
+
+def test_the_referee_finds_a_robot_that_enters_just_before_an_area_closes(tmp_path, monkeypatch):
+    monkeypatch.setattr('muster.runtime.rulebook.clearing_times', lambda *_: {})
+    file = team_file(
+        tmp_path, HALL | {'areas': {'late': area(time_zone='UTC', cron='0 20 * * *')}}
+    )
+    with (
+        pytest.raises(InvariantViolationError, match='walks into'),
+        VirtualTeam(file, start=AT_14 - 30) as team,
+    ):
+        team.run(AT_14 - 6 - team.now)
+        team.client.submit('go_to', ['east'])
+        team.run(10)
+
+
+def caught(team):
+    return [one for one in team.client.alerts() if one.code == 'caught_in_area']
+
+
+def test_people_learn_in_time_of_a_stopped_robot_in_an_area_that_closes(tmp_path, set_zone):
+    file = team_file(tmp_path, HALL | {'areas': {'crane': area()}}, start=[7, 0, 1.5])
+    with VirtualTeam(file, start=AT_14 - 90) as team:
+        team.run(10)
+        assert not caught(team)
+        team.client.estop('r1')
+        team.run(10)
+        (alert,) = caught(team)
+        assert alert.subject == 'r1' and 'crane' in alert.text
+        team.run(AT_14 + 5 - team.now)
+        assert caught(team) and team.pose('r1').x == pytest.approx(7, abs=0.1)
+        team.client.release_estop('r1')
+        team.run_until(lambda: not caught(team), 40)
+        assert not 2 < team.pose('r1').x < 12
+
+
+@pytest.mark.parametrize('is_shut_in', [True, False])
+def test_people_learn_before_it_closes_of_a_robot_that_is_shut_in(tmp_path, set_zone, is_shut_in):
+    places = HALL['places'] | {'cell': {'x': 7, 'y': 0}}
+    lanes = [['west', 'cell'], ['cell', 'east']]
+    doors = [{'name': a, 'lane': [a, b], 'width': 4, 'is_open': not is_shut_in} for a, b in lanes]
+    world = HALL | {'places': places, 'lanes': lanes, 'doors': doors, 'bounds': [-3, -2, 17, 2]}
+    file = team_file(tmp_path, world | {'areas': {'crane': area()}}, start=[7, 0, 1.5])
+    with VirtualTeam(file, start=AT_14 - 50) as team:
+        team.run_until(lambda: caught(team) or team.now > AT_14)
+        assert (team.now < AT_14) == bool(caught(team)) == is_shut_in
 
 
 def test_an_area_that_is_never_open_for_long_enough_is_reported():

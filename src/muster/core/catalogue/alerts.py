@@ -156,6 +156,13 @@ MEMBER_ALERTS = {
         'Give a door that opens by itself '
         '[`has_controller: false`](docs/reference/doors-and-lifts.md#doors)',
     ),
+    'caught_in_area': AlertKind(
+        'The robot does not leave a [timed keep-out area](docs/reference/rules.md#timed-areas) '
+        'that has closed or soon will',
+        'Hold back what happens in the area. Release or resume the robot, clear its way, or carry '
+        'it out',
+        level='critical',
+    ),
     'clock_differs': AlertKind(
         "The robot's wall clock differs from team time by more than 60 s",
         "Set the robot's clock, or [correct team "

@@ -80,6 +80,7 @@ KINDS = {
     'broker_unreachable': IncidentKind("The vehicles' broker cannot be reached", 'high'),
     'building_unknown': IncidentKind('The state of {name} is not known'),
     'camera_failed': IncidentKind('A camera of {name} has failed', 'high'),
+    'caught_in_area': IncidentKind('{name} is caught in a keep-out area', 'critical'),
     'clock_differs': IncidentKind('Clocks differ from team time', 'low', is_shared=True),
     'closure_unknown': IncidentKind('The closure of {name} has no effect', 'high'),
     'cost_failed': IncidentKind('A custom cost has failed', 'low', is_shared=True),

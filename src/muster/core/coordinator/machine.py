@@ -45,6 +45,7 @@ from muster.core.coordinator.base.views import (
     TalkView,
     TeamView,
 )
+from muster.core.coordinator.execution.area_alert import AreaAlert
 from muster.core.coordinator.execution.floor_liaison import FloorLiaison
 from muster.core.coordinator.execution.forecast import Forecast
 from muster.core.coordinator.execution.performer import Performer
@@ -194,6 +195,7 @@ class Coordinator:
         self.floor = FloorLiaison(config, self.ledger, self._performer)
         self._explainer = TaskExplainer(config, self.ledger, self._performer, self.file_check)
         self._position_alert = PositionAlert(roadmap, self._outbox, config.poll_scale)
+        self._area_alert = AreaAlert(config, self._outbox)
         self._site_alerts = SiteAlerts(config, self.ledger, self.sites, self._outbox)
         self.result_copies = ResultCopies(config.me, self.ledger, config.result_room)
         self._clock = ClockReporter(self._outbox, self.time)
@@ -483,6 +485,8 @@ class Coordinator:
         # A robot that was dismissed while it was off learns that late, but gets no lease.
         is_member = self.lease.expires_at() > -math.inf and not self.replica.has_left
         self._position_alert.sensed(report, now.work, is_member)
+        if event.floor is not None:
+            self._area_alert.sensed(report, now)
 
     def _on_own_event(self, event: Event, now: Instant) -> None:
         self.services.step(event, now)

@@ -33,12 +33,15 @@ from muster.scenarios.checks.waits import StatedWaits
 from muster.scenarios.virtual.observer import VirtualObserver
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import to_path
+from muster.simulation.referees.rules import polygon_distance
 
 UNVERIFIED = {'cost_failed', 'allocator_failed', 'webhook_stalled', 'vehicle_message_dropped'}
 UNVERIFIED |= {'vehicle_size_unknown', 'site_file_unused', 'planner_not_ready', 'storage_failed'}
 """These alerts are believed in shifts too."""
 SLOW_DISK_S = 30.0
 """[s] for which that alert outlasts the last slow write."""
+AT_AREA_M = 1.5
+"""[m] from an area within which a robot may not yet know that it has left."""
 ABOUT_THE_SUBJECT = {
     'pose_doubted': (Fact.DISPLACED,),
     'drifted': (Fact.STOPPED,),
@@ -158,6 +161,9 @@ class Alerts:
                 has_met = truth.has_person_stood(truth.tracks[name].pose, AT_PLACE_M, UNSEEN_S)
                 is_held_up = truth.held(name, Fact.STALLED, Fact.STANDING)
                 return only_if(has_met and is_held_up, name, PERSON)
+            case 'caught_in_area':  # It explains no wait.
+                is_lost = truth.held(name, Fact.DISPLACED, Fact.OFF_THE_FLOOR, Fact.INPUT_FAILED)
+                return only_if(is_lost or self._is_at_area(name, cause.text), code)
             case 'clock_differs':
                 return only_if(truth.orders.has('set_time'), code)
             case _ if not truth.run.has_crew:
@@ -188,6 +194,12 @@ class Alerts:
             for step in task.spec.steps
             if step.transfer == TO_ROBOT
         )
+
+    def _is_at_area(self, robot: RobotId, text: str) -> bool:
+        """The robot may just be walking out of the area that a text names."""
+        areas, at = self._truth.world.areas, self._truth.tracks[robot].pose
+        named = (areas[x].polygon for x in named_in(text, areas))
+        return any(polygon_distance(complex(at.x, at.y), x) < AT_AREA_M for x in named)
 
     def _is_off_the_lanes(self, robot: RobotId) -> bool:
         """Half the distance will do, since the robot may be walking back."""

@@ -86,7 +86,9 @@ class RuleChecker(Checker):
         run, key, is_robot = self._run, (robot, name), robot in self._bodies
         is_binding = robot in self._before
         if area.until or area.cron:
-            is_binding &= all(is_in_force(area, run.node_time + x) for x in (-GRACE_S, GRACE_S))
+            # Robots know when a schedule closes an area, so none may enter just before that.
+            shifts = (GRACE_S,) if area.cron and area.kind == 'keep_out' else (-GRACE_S, GRACE_S)
+            is_binding &= all(is_in_force(area, run.node_time + x) for x in shifts)
             is_binding &= is_robot and not self._is_time_set
         is_on_level = at.level == self._world.level_of(area.level)
         metres = polygon_distance(complex(at.x, at.y), area.polygon) if is_on_level else math.inf
