@@ -10,8 +10,9 @@ import math
 import numpy as np
 import pytest
 
+from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import floor_of
-from muster.runtime.files.site_entries import Level
+from muster.runtime.files.site_entries import Level, Lift
 from muster.runtime.files.world_file import Box, Door, Place, Wall, World
 from muster.sites import connected_places
 from muster.sites.derivation import derive_roadmap
@@ -66,3 +67,29 @@ def test_deriving_again_keeps_places_and_doors() -> None:
     assert world.places['way_1'] == places['way_1']
     assert set(connected_places(world)) == set(world.places)
     assert world.leaf(world.doors[0]).center == (0, 0)
+    assert world.doors[0].lane in world.lanes
+
+
+def test_a_door_that_no_new_lane_leads_through_is_refused() -> None:
+    places = {'a': Place(x=-6, y=1.5), 'b': Place(x=6, y=1.5)}
+    door = Door(name='gate', lane=('a', 'b'), width=0.9)
+    world = World(
+        name='hall', bounds=(-7, -2, 7, 2), places=places, lanes=(door.lane,), doors=(door,)
+    )
+    with pytest.raises(ConfigurationError, match='gate'):
+        derive_roadmap(world)
+
+
+def test_no_new_lane_leads_through_the_shaft_of_a_lift() -> None:
+    places = {level: Place(x=0, y=1.2, level=level) for level in ('down', 'up')}
+    places |= {'west': Place(x=-0.9, y=0), 'east': Place(x=0.9, y=0)}
+    world = World(
+        name='house',
+        bounds=(-4, -1, 4, 2),
+        levels={'down': Level(), 'up': Level(elevation=3)},
+        places=places | {'top': Place(x=3, y=0, level='up')},
+        lanes=(('down', 'west'), ('up', 'top')),
+        lifts={'lift': Lift(places=('down', 'up'), width=2.6)},
+    )
+    with pytest.raises(ConfigurationError, match='shaft'):
+        derive_roadmap(world)

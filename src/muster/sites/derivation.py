@@ -28,9 +28,9 @@ import scipy
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import BODY_M, Array, Floor
-from muster.runtime.files.world_file import Door, Place, World
+from muster.runtime.files.world_file import Place, World
 from muster.sites.free_space import BLOCK, DOORWAY_M, FINE_M, LEAST_M, FreeSpace, Indices
-from muster.sites.lane_rules import require_rules_kept
+from muster.sites.lane_rules import with_rules_kept
 from muster.sites.site import listed
 
 SPACING_M = 2.6
@@ -94,21 +94,8 @@ def derive_roadmap(world: World, left_out: list[str] | None = None) -> World:
             names[node] = next(free_names)
             places[names[node]] = Place(x=x, y=y, level=level)
         lanes += sorted((names[min(pair)], names[max(pair)]) for pair in graph.edges)
-    joined = set(map(frozenset, lanes))
-    doors = (x if frozenset(x.lane) in joined else _between_posts(world, x) for x in world.doors)
-    derived = world.model_copy(
-        update={'places': places, 'lanes': tuple(lanes), 'doors': tuple(doors)}
-    )
-    require_rules_kept(world, derived)
-    return derived
-
-
-def _between_posts(world: World, door: Door) -> Door:
-    """The same door, positioned without its lane."""
-    at = world.door_pose(door)
-    dx, dy = -math.sin(at.yaw) * door.width / 2, math.cos(at.yaw) * door.width / 2
-    posts = door.posts or ((at.x - dx, at.y - dy), (at.x + dx, at.y + dy))
-    return door.model_copy(update={'lane': (), 'posts': posts, 'level': at.level})
+    derived = world.model_copy(update={'places': places, 'lanes': tuple(lanes)})
+    return with_rules_kept(world, derived)
 
 
 def _standing_points(world: World, names: list[str], floor: Floor) -> Array:
