@@ -11,7 +11,9 @@ from tests.inputs.lone_robot import INVALID, Reading, lone_robot
 from muster.client import RefusedError
 from muster.core.health.handicaps import Handicap
 from muster.core.types import Pose2D
+from muster.execution.senses.senses import Senses
 from muster.runtime.limits_file import NAME, LimitsFile
+from muster.simulation.referees.referee import InvariantViolationError
 from muster.testing import VirtualTeam
 
 
@@ -107,6 +109,23 @@ def test_the_remedy_of_the_alert_lets_the_robot_work_again(tmp_path):
         assert team.pose('r1').x < 0.2
         team.client.apply_remedy(alert.remedies[0])
         team.run_until(lambda: team.pose('r1').x > 5.5, 40)
+
+
+def test_the_referee_finds_a_restriction_that_silence_has_lifted(tmp_path, monkeypatch):
+    def forgetful(senses, *arguments, **options):
+        senses.lift_limits()
+        return hear_odometry(senses, *arguments, **options)
+
+    hear_odometry = Senses.hear_odometry
+    monkeypatch.setattr(Senses, 'hear_odometry', forgetful)
+    with (
+        pytest.raises(InvariantViolationError, match='only silent'),
+        VirtualTeam(hall(tmp_path)) as team,
+    ):
+        team.inject('camera_blackout', 'r1', duration_s=4)
+        team.run(2)
+        team.inject('input_silent', 'r1', sensor='limits')
+        team.run(10)
 
 
 @pytest.mark.parametrize('is_open', [False, True])

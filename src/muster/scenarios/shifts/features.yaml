@@ -65,6 +65,15 @@ timed area:
         any:
           - {kind: keep_out, polygon: $square, until: $date}
           - {kind: keep_out, polygon: $square, cron: $cron, duration_s: 40, time_zone: Etc/UTC}
+closing area:  # It closes while the robots work, at the first full minute of their clocks.
+  is_drawn_apart: true
+  share: 0.06
+  shows: [DONE]
+  world:
+    areas: {crane: {kind: keep_out, polygon: $square, cron: $next_minute, duration_s: 15, time_zone: Etc/UTC}}
+  events:
+    - {at: 24, order: {kind: go_to, stops: [$a]}}
+    - any: [null, {at: 8, request: estop, robot: $robot}]
 restriction:
   needs: [lift]
   share: 0.1

@@ -162,6 +162,7 @@ class Draft:
 
     def _choices(self, word: str, robot: int) -> list[Any]:
         end = datetime.fromtimestamp(NODE_TIME_S + self._seconds, timezone.utc)
+        soon = datetime.fromtimestamp(NODE_TIME_S + 60, timezone.utc)
         moments = [row.moment for row in self._rows.values() if row.moment]
         words: dict[str, Callable[[], list[Any]]] = {
             'a': lambda: self._stops[:1],
@@ -176,6 +177,7 @@ class Draft:
             'square': lambda: list(map(self._square, (*STATIONS, *CORRIDOR, 'dock', 'home_1'))),
             'date': lambda: [end.isoformat()],
             'cron': lambda: [f'{end.minute} {end.hour} * * *'],
+            'next_minute': lambda: [f'{soon.minute} {soon.hour} * * *'],
             'moment': lambda: [Moment.WALKS, Moment.LEADS, *moments, *moments],
             'allocator': lambda: sorted(SHIPPED),
             'operation': lambda: [sorted(OPERATIONS)[next(self._turns) % len(OPERATIONS)]],

@@ -162,6 +162,7 @@ def lift_limits(link: VirtualLink, robot: RobotId, by: str) -> Job[str]:
     def act(body: KinematicBody, executor: SkillExecutor) -> str:
         assert body.controller is not None
         report, answer = rules.lifted(robot, body.controller.senses.lift_limits(), by)
+        body.limits_lifted_at = link.run.agenda.now
         link.publish(robot, report)
         return f'{robot} {answer}'
 

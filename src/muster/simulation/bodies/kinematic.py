@@ -112,6 +112,8 @@ class KinematicBody(ExecutorBody):
         self.sensors = Sensors(self.robot, setting.terrain, radius_m, self._most_loads)
         self._sitting = Input[bool]()
         self.inputs |= {**self.sensors.inputs, IS_SITTING: self._sitting}
+        self.limits_lifted_at = -math.inf
+        """When an operator last ended the restrictions of silent sources."""
         self.input_faults: dict[InputFault, tuple[str, float]] = {}
         """The name of the input that each concerns, and when it began."""
         self._traffic.appears(self.robot, self.pose)

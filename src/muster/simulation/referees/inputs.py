@@ -4,13 +4,22 @@
 """Checks I7 for a body's inputs: one that has failed stops its robot, which says why.
 
 It judges the inputs that a robot needs in order to walk, while they are silent, frozen or late.
-The times are those of the guarantees' table of inputs, with the default timeouts.
+The times are those of the guarantees' table of inputs, with the default timeouts. It also checks
+that a restriction outlasts the silence of its source.
 """
 
 from __future__ import annotations
 
 from muster.core.types import RobotId
-from muster.execution.senses.inputs import IS_HOLDING, NEIGHBOURS, OBJECTS, ODOMETRY, PEOPLE, SCAN
+from muster.execution.senses.inputs import (
+    BODY_LIMITS,
+    IS_HOLDING,
+    NEIGHBOURS,
+    OBJECTS,
+    ODOMETRY,
+    PEOPLE,
+    SCAN,
+)
 from muster.simulation.bodies.inputs import InputFault
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.referees.checker import Checker, Report, Run
@@ -27,16 +36,30 @@ class InputChecker(Checker):
 
     def __init__(self, run: Run, report: Report) -> None:
         super().__init__(run, report)
+        self._lost: dict[InputFault, set[str]] = {}
+        """For each silence on `limits`, the capabilities that its source had taken away."""
         run.agenda.after(PERIOD_S, self._check)
 
     def _check(self) -> None:
         self._run.agenda.after(PERIOD_S, self._check)
         for name, body in self._bodies.items():
             for fault, (source, since) in body.input_faults.items():
+                if source == BODY_LIMITS and fault.is_silent:
+                    self._judge_restriction(body, fault, since)
                 if self._must_be_noticed(name, fault, source, since):
                     self._judge(
                         body, source, self._run.agenda.now - since - _delay_s(body, source)
                     )
+
+    def _judge_restriction(self, body: KinematicBody, fault: InputFault, since: float) -> None:
+        robot = self._run.robots[body.robot]
+        is_starting = self._run.agenda.now < body.started_at + STOPS_S
+        if robot.coordinator is None or is_starting or body.limits_lifted_at >= since:
+            return
+        told = {*robot.coordinator.report.lost_capabilities}
+        if regained := self._lost.setdefault(fault, told & {*body.lost_capabilities}) - told:
+            text = f'{body.robot} has {min(regained)} again, although its source is only silent'
+            self._report(body.robot, text)
 
     def _must_be_noticed(
         self, name: RobotId, fault: InputFault, source: str, since: float
