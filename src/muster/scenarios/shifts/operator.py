@@ -106,6 +106,8 @@ class Operator:
                 self._swap_battery(robot)
             elif code == STATION_BLOCKED:
                 self._empty_stations(words)
+                if '--all --release' in alert.detail:
+                    self._crew.ask('release_estop', lambda _: self._crew.client.release_estop())
             elif code == OUTCOME_UNKNOWN:
                 remedies = tuple(one for one in remedies if one.arguments['outcome'] == 'repeat')
             elif code == 'person_unseen' and self._has_somebody_near(robot):
