@@ -86,7 +86,7 @@ def test_every_record_of_a_run_is_described_and_no_other() -> None:
         call.args[0].id
         for call in calls()
         if called(call) == 'note' and call.args and isinstance(call.args[0], ast.Name)
-        if call.args[0].id.isupper()
+        if call.args[0].id.isupper() and ast.unparse(call.func) != 'senses.note'
     }
     constants = {
         name: value

@@ -89,13 +89,14 @@ def test_a_driver_works_or_the_robot_says_why_not(wire: Wire, robots: RobotProce
     wire.until(lambda: wire.status['r1'].is_fit, 'a body that moves again')
 
 
-def test_a_real_robot_on_one_computer_needs_its_body_stated(
+def test_a_robot_on_one_computer_walks_slowly_until_its_body_is_stated(
     wire: Wire, robots: RobotProcesses, bodies: object
 ) -> None:
     robots.only('r1')
     robots.team_file.write_text(robots.team_file.read_text().replace('radius_m: 0.25, ', ''))
     robots.start('r1')
-    unfit(wire, 'body.radius_m')
+    wire.until(lambda: 'r1' in wire.status and wire.status['r1'].is_fit, 'a fit robot')
+    wire.until(lambda: wire.status['r1'].speed_factor == 0.5, 'half speed')
 
 
 def test_a_robot_obeys_its_speed_limit(wire: Wire, robots: RobotProcesses) -> None:

@@ -40,7 +40,11 @@ def read(folder, robot=(), **more):
 def test_a_real_robot_needs_its_bounds(tmp_path, robot, more, lacking):
     team, world = read(tmp_path, robot, **more)
     gap = unstated_body(team, team.robots[0], world, tmp_path)
-    assert [key for key in ('radius_m', 'deceleration', 'view_deg') if key in gap] == lacking
+    assert [
+        key for key in ('radius_m', 'deceleration', 'view_deg') if key in gap.reason
+    ] == lacking
+    may_be_tried = 'network' not in more and 'view_deg' not in lacking
+    assert gap.speed_factor == (0.5 * may_be_tried if lacking else 1.0)
 
 
 @pytest.mark.parametrize('stated', [{}, {'radius_m': 0.4, 'deceleration': 0.3}])
@@ -48,7 +52,7 @@ def test_a_model_file_may_state_them(tmp_path, stated):
     model = yaml.safe_load(find_config('unitree_g1', 'robots').read_text(encoding='utf-8'))
     (tmp_path / 'own.yaml').write_text(json.dumps(model | stated))
     team, world = read(tmp_path, {'model': 'own.yaml'})
-    assert bool(unstated_body(team, team.robots[0], world, tmp_path)) != bool(stated)
+    assert unstated_body(team, team.robots[0], world, tmp_path).restricts != bool(stated)
     assert team.body_of(team.robots[0]).deceleration == stated.get('deceleration', 0.8)
 
 

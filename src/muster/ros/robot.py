@@ -256,7 +256,8 @@ class Robot:
             )
         self._skills.expect_inputs(team_model, team_file, robot, self._coordinator)
         if entry and not unsafe and self._simulated_now() is None:
-            unsafe = unstated_body(team_model, entry, world, team_file.parent)
+            unstated = unstated_body(team_model, entry, world, team_file.parent)
+            self._skills.keep_restricted(unstated)
         if unsafe:
             self._skills.keep_unfit(unsafe)
         if interfaces is not None:

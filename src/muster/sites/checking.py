@@ -298,8 +298,9 @@ def _check_team(
     unbounded = dict.fromkeys(x for one in bounds for x in unbounded_policies(one))
     findings += _in(path, (Finding(Severity.ERROR, 'policy_unbounded', x) for x in unbounded))
     gaps = (unstated_body(team, one, world, path.parent) for one in team.robots)
-    for gap in filter(None, dict.fromkeys(gaps)):
-        notes.append(f'{gap}. Until then, such a robot works only in simulation')
+    for gap in (one for one in dict.fromkeys(gaps) if one.restricts):
+        how = 'walks at half speed' if gap.speed_factor else 'takes no work'
+        notes.append(f'{gap.reason}. Until then, such a robot {how}, except in simulation')
     for name in dict.fromkeys(robot.gait for robot in team.robots if robot.gait):
         gait_file = find_config(name, 'gaits', beside=path.parent)
         try:

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from muster.core.health.handicaps import Handicap
 from muster.core.site.sizes import RADIUS
 from muster.core.types import ConfigurationError
 from muster.execution.policy_link import Range
@@ -21,9 +22,13 @@ from muster.runtime.files.yaml_file import read_yaml
 from muster.runtime.separation import keeps_separation
 from muster.sites.people_checks import finds_people
 
+TRIAL_SPEED = 0.5
+"""Share of its speed at which a body without stated bounds may be tried on one computer. It then
+brakes in a quarter of the distance."""
 
-def unstated_body(team: Team, robot: RobotEntry, world: World, folder: Path) -> str:
-    """What a real robot must be told before it works, with the remedy; empty for nothing.
+
+def unstated_body(team: Team, robot: RobotEntry, world: World, folder: Path) -> Handicap:
+    """How a real robot is restricted until it is told its bounds, with the remedy.
 
     The defaults under `body` are those of the shipped models, so they count only for a robot that
     names one. A camera has its own view; that of a driver of `people` must be stated.
@@ -42,11 +47,13 @@ def unstated_body(team: Team, robot: RobotEntry, world: World, folder: Path) -> 
         'people.view_deg': needs_driver and 'view_deg' not in people.model_fields_set,
     }
     if not (keys := [key for key, is_lacking in lacks.items() if is_lacking]):
-        return ''
+        return Handicap()
     may_name_model = is_shipped and not has_defaults and keys[0].startswith('body')
-    return f'muster does not guess a real robot: state {" and ".join(keys)} in the team file' + (
+    reason = f'muster does not guess a real robot: state {" and ".join(keys)} in the team file' + (
         f', or name its model if that is {" or ".join(SHIPPED_MODELS)}' * may_name_model
     )
+    is_trial = team.network == 'localhost' and not lacks['people.view_deg']
+    return Handicap(TRIAL_SPEED * is_trial, reason=reason)
 
 
 def policy_bounds(team: Team, robot: RobotEntry, folder: Path) -> dict[str, Range]:

@@ -9,6 +9,7 @@ coordinator no further than the `Authority` that both share goes.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from pathlib import Path
@@ -22,6 +23,7 @@ from muster.core.coordinator.base.events import BodySensed
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PeopleConfig
 from muster.core.health.fault_tree import FaultTree
+from muster.core.health.handicaps import Handicap
 from muster.core.ledger.history import Archive
 from muster.core.loads import capacity_of
 from muster.core.site.zones import Zones
@@ -201,6 +203,14 @@ class SkillsNode(PollingNode):
         """Take no work until the process is restarted, and raise an alert."""
         self._body.setting_problem = reason
         self._event_log.warn(Warn('setting_ignored', True, reason))
+
+    def keep_restricted(self, handicap: Handicap) -> None:
+        """Obey a restriction until the process is restarted."""
+        if not handicap.speed_factor:
+            self.keep_unfit(handicap.reason)
+        elif handicap.restricts:
+            self.get_logger().warning(f'{handicap.reason}. Until then, it walks slowly')
+            self._body.handicaps.note('team file', handicap, math.inf)  # It is never silent.
 
     def use_nav2(
         self, interfaces: Nav2Interfaces, connect: Callable[..., Any] = ActionClient
