@@ -183,7 +183,7 @@ class RobotEntry(MemberEntry):
 
     model: str = Field(default='unitree_g1', min_length=1)
     """`unitree_g1`, `booster_t1`, or the path of a [robot model
-    file](docs/reference/files.md#robot-model-files). A real robot must name it, or state `body`."""
+    file](docs/reference/files.md#robot-model-files). A real robot names it, or states `body`."""
     start: tuple[float, float, Angle]
     """x [m], y [m], yaw [rad] at the start, map frame."""
     level: str = ''
