@@ -57,7 +57,7 @@ ABOUT_THE_SUBJECT = {
     'outcome_unknown': (Fact.UNREPORTED,),
     'left_team': (Fact.DISMISSED,),
     'not_admitted': (Fact.CUT_OFF,),
-    'site_outdated': (Fact.CUT_OFF,),
+    'site_outdated': (Fact.CUT_OFF, Fact.SITE_DELAYED),
     'off_roadmap': (Fact.DISPLACED, Fact.OFF_THE_FLOOR),
 }
 """One of these facts must be true of the subject of each alert."""

@@ -60,6 +60,8 @@ class Fact(enum.Enum):
     CROSSING = enum.auto()
     """It is cut off at a marked area or lift, and not yet overdue."""
     SLOW_DISK = enum.auto()
+    SITE_DELAYED = enum.auto()
+    """The file of a site is still on its way to it."""
     FALLEN = enum.auto()
     STOPPED = enum.auto()
     STOP_UNDELIVERED = enum.auto()
@@ -184,6 +186,10 @@ class Truth:
         is_starting = run.links.changed_at <= PERIOD_S and self.now < STALLS_S
         if not is_starting and (run.terrain.obstacles or any(x not in ROUTINE for x, _ in facts)):
             self.disturbed_at = self.now
+
+    def note(self, subject: str, fact: Fact) -> None:
+        """Take a fact that only its cause knows, and that is true now."""
+        self._seen[fact, subject] = self.now
 
     def holds(self, subject: str, *facts: Fact) -> bool:
         """Whether one of some facts is true now."""

@@ -21,6 +21,7 @@ from muster.core.transfer.messages import describe_bytes
 from muster.core.types import ApplySite, Outcome, RobotId, SetLane, Stop, TaskSpec, separation
 from muster.execution.skills import SkillStep
 from muster.runtime.files.world_file import DOCK, World
+from muster.scenarios.checks.truth import Fact
 from muster.scenarios.shifts.cases import draw_case, shift_of
 from muster.scenarios.shifts.run import ShiftRun
 from muster.simulation import faults
@@ -237,6 +238,7 @@ class SiteChanges(ShiftRun):
             if robot.host is not None and not robot.is_stalled:
                 for file in robot.host.needed_sites(robot.now().steady):
                     self._fetch(robot, file)
+                    self.referee.truth.note(robot.name, Fact.SITE_DELAYED)
                 self._note_lanes(robot)
             self._routes.moved(robot.name, robot.body.pose)
 
