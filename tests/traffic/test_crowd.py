@@ -6,7 +6,7 @@
 import pytest
 
 from muster.core.floor.controller import TrafficController
-from muster.core.types import Leave, Pose2D, separation
+from muster.core.types import ClearFloor, Leave, Pose2D, separation
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.campaign import is_crowded, run_of
 from muster.simulation.referees.referee import InvariantViolationError
@@ -51,12 +51,14 @@ def test_an_idle_robot_leaves_an_aisle_that_another_needs_for_a_parking_place(tm
     assert separation(site.pose('r0'), site.pose('r1')) > 0.8
 
 
-def test_a_robot_that_leaves_the_team_frees_its_floor(tmp_path):
+def test_a_robot_that_leaves_the_team_holds_its_floor_until_that_is_cleared(tmp_path):
     site = Site(tmp_path, shelves(rows=1), [(1, 1.8), (17, 1.8), (16, 1), (6, 1.8)])
     assert 'r3' in site.run.ledger.floor
     site.run.operators.ask(Leave('bye', 'r3'))
     site.until(lambda: 'r3' not in site.run.ledger.members, 20)
-    assert 'r3' not in site.run.ledger.floor
+    assert 'r3' in site.run.ledger.floor
+    site.run.operators.ask(ClearFloor('gone', 'r3'))
+    site.until(lambda: 'r3' not in site.run.ledger.floor, 20)
 
 
 def test_an_idle_robot_leaves_a_dock_that_another_needs(tmp_path):

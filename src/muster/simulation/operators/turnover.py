@@ -9,7 +9,7 @@ import itertools
 from collections.abc import Callable
 from functools import partial
 
-from muster.core.types import Leave, RobotId, separation
+from muster.core.types import ClearFloor, Leave, RobotId, separation
 from muster.simulation.bodies.executor_body import ExecutorBody
 from muster.simulation.faults import Replacement, Visit
 from muster.simulation.operators.workload import REPEAT_S
@@ -29,7 +29,8 @@ class Turnover:
     def visit(self, visit: Visit) -> None:
         """Start a robot that nobody knows, for some time."""
         self._robots[visit.robot].boot()
-        self._agenda.after(visit.lasts_s, partial(self._dismiss, visit.robot, lambda: None))
+        take_away = partial(self._take_away, visit.robot)
+        self._agenda.after(visit.lasts_s, partial(self._dismiss, visit.robot, take_away))
 
     def replace(self, replacement: Replacement) -> None:
         """Have another machine go on under a robot's name."""
@@ -44,6 +45,13 @@ class Turnover:
         self._dismiss(
             replacement.robot, partial(self._agenda.after, replacement.lasts_s, send_successor)
         )
+
+    def _take_away(self, robot: RobotId) -> None:
+        """A robot that has left holds its floor until somebody says that it is gone."""
+        hold = self._shared.newest().floor.get(robot)
+        if hold is not None and not hold.is_cleared:
+            self._shared.ask_all(ClearFloor(f'clear_{robot}_{self._agenda.now:.0f}', robot))
+            self._agenda.after(REPEAT_S, partial(self._take_away, robot))
 
     def _dismiss(self, robot: RobotId, then: Callable[[], None], request_id: str = '') -> None:
         """Ask until it is accepted, and wait until the robot has left."""
