@@ -13,4 +13,4 @@ May import `muster`. Inside: gazebo > ros > process > world > bodies, walking, s
 other parts.
 """
 
-import muster.models.serving  # noqa: F401 (old import paths, and settings of ONNX Runtime)
+import muster.models.serving  # noqa: F401 (settings of ONNX Runtime)

@@ -23,6 +23,9 @@ Array = NDArray[np.float64]
 BODY_ENDS_M = 0.55
 """[m] from the base to the head, and to the shins."""
 
+OBSTACLE_POINTS = 16
+"""Crates that there are to show obstacles with, one for each point."""
+
 
 @dataclass(frozen=True)
 class Whereabouts:

@@ -3,6 +3,8 @@
 
 """From the commands that simulated bodies get, through the film, to the verdict of a demo."""
 
+import subprocess
+import sys
 from pathlib import Path
 
 import msgspec
@@ -81,3 +83,10 @@ def test_a_film_without_commands_is_still_read(tmp_path: Path) -> None:
     assert true_positions(film)[2].tolist() == [[[1, 1]]] * 3
     with pytest.raises(ConfigurationError, match='no commands'):
         command_ages(film)
+
+
+def test_loading_the_readers_of_a_film_prints_nothing():
+    """PyBullet prints its build time when it is imported, which would show in the demo."""
+    command = [sys.executable, '-c', 'import muster_sim.film.reel']
+    result = subprocess.run(command, capture_output=True, check=True)
+    assert result.stdout + result.stderr == b''

@@ -19,9 +19,8 @@ from numpy.typing import NDArray
 from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import World
 from muster_sim import rotations
-from muster_sim.scene.props import OBSTACLE_POINTS
 from muster_sim.simulation_setup import Setup
-from muster_sim.snapshot import Snapshot
+from muster_sim.snapshot import OBSTACLE_POINTS, Snapshot
 
 EVERY_TICKS = 4
 """Between two frames."""

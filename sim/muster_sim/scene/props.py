@@ -21,11 +21,10 @@ from muster_sim.scene.doors import leaf_pose
 from muster_sim.scene.obstacles import BELOW_M, SPACING_M
 from muster_sim.scene.people import MIDDLE_M
 from muster_sim.scene.scenery import build_figure, build_obstacle, build_parcel
+from muster_sim.snapshot import OBSTACLE_POINTS
 
 Array = NDArray[np.float64]
 
-OBSTACLE_POINTS = 16
-"""Crates that there are to show obstacles with, one for each point."""
 CRATE_M = (SPACING_M, SPACING_M, 1.0)
 UPRIGHT = (0.0, 0.0, 0.0, 1.0)
 
