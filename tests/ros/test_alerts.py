@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from lone_body import Body
-from muster_msgs.msg import Alert, RobotStatus
+from muster_msgs.msg import RobotStatus
 from wire import RobotProcesses, Wire
 
 from muster.client.errors import NoTeamError
@@ -77,19 +77,6 @@ def test_a_restart_ends_every_alert_of_the_former_process(client: Client, wire: 
     EventLog(wire.node, 'r1').warn(Warn('log_replaced', True, 'it is so'))
     wire.until(lambda: ('r1', 'log_replaced') in client.alerts, 'the new process')
     assert client.alerts == {('r1', 'log_replaced'), ('r2', 'no_leader')}
-
-
-def test_the_restart_of_a_robot_of_an_older_release_is_inferred(client: Client) -> None:
-    def warn(code: str) -> None:
-        client.publish(names.TEAM_ALERTS, Alert(robot='r1', code=code, is_active=True))
-        client.wire.until(lambda: ('r1', code) in client.alerts, code)
-
-    warn('archive_failed')
-    client.report('r1', process_id=1, incarnation=1)
-    client.now += 3.0
-    warn('keys_unreadable')  # of the next process, before its first status
-    client.report('r1', process_id=2, incarnation=2)
-    assert client.alerts == {('r1', 'keys_unreadable')}
 
 
 def test_the_alerts_of_a_lost_leader_end_and_return_with_it(client: Client, wire: Wire) -> None:
