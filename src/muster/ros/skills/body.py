@@ -29,7 +29,7 @@ from muster.ros.base.work_time import WorkTime
 from muster.ros.skills.detections import DetectorTopics
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
 from muster.ros.skills.locator import LocatorTopics
-from muster.ros.skills.transform_tree import frame_name
+from muster.ros.skills.transform_tree import Matrix, frame_name
 
 
 class Body(Senses):
@@ -129,6 +129,17 @@ class Body(Senses):
     def is_upright(self) -> bool:
         """It neither lies nor sits."""
         return self.posture.is_upright
+
+    def mount_of(self, frame: str, stamp_s: float, stated: Matrix | None = None) -> Matrix:
+        """The transform from a sensor's frame to the upright frame on the floor under the body,
+        at the stamp of a reading. `stated` is the mount that a parameter gives.
+
+        Raises
+        ------
+        TransformError
+            with the cause and the remedy, if it is not known.
+        """
+        return self.localisation.between(frame, self.base_frame) if stated is None else stated
 
     def _on_odometry(self, message: Odometry) -> None:
         self.base_frame = message.child_frame_id or self.base_frame

@@ -110,18 +110,16 @@ class RangeSensors(RangeInputs):
                 self._node.get_logger().warning(f'{error}: name the sensor in the team file')
 
     def _pass_on(self, name: str, message: LaserScan | PointCloud2) -> None:
-        mount = partial(self._mount_of, name, message.header.frame_id)
         stamp_s = seconds(message.header.stamp)
+        mount = partial(self._mount_of, name, message.header.frame_id, stamp_s)
         if isinstance(message, LaserScan):
             self.hear_scan(Scan(*(getattr(message, x) for x in Scan._fields)), mount, stamp_s)
             return
         points = read_cloud(message, switch(self._node, MAY_BE_EMPTY))
         self.hear(name, RangeReading(points, np.zeros(len(points), np.bool_), mount()), stamp_s)
 
-    def _mount_of(self, name: str, frame: str) -> Matrix:
-        if (mount := self._mounts[name]) is not None:
-            return mount
-        return self._body.localisation.between(frame, self._body.base_frame)
+    def _mount_of(self, name: str, frame: str, stamp_s: float) -> Matrix:
+        return self._body.mount_of(frame, stamp_s, self._mounts[name])
 
 
 def _boxes(texts: Collection[str]) -> list[tuple[Cloud, Cloud]]:
