@@ -23,6 +23,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.types import Outcome, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.execution import limits, values
+from muster.execution.free_floor import ShownFloor
 from muster.execution.seen_floor import Ahead, SeenFloor
 from muster.execution.skills import Ranges, SensedPeople, SkillStep, Twist2D
 
@@ -114,6 +115,9 @@ CASES = {
     'people': lambda: among_people(2.5),
     'ranges': lambda: sensing(Rig(walk(9)), ranges=Ranges(np.array([0.7 + 0j]))),
     'handicap': handicapped,
+    'free floor': lambda: sensing(
+        Rig(walk(9)), ranges=Ranges(np.empty(0, complex), floor=ShownFloor((), False))
+    ),
     'seen floor': lambda: sensing(Rig(walk(9)), seen_floor=SeenFloor((), (), Ahead.SHOWN, 1)),
 }
 

@@ -13,7 +13,8 @@ from pytest import approx
 from tests.plane import pose, random_point, ticks
 
 from muster.execution.safeguards.obstacle_stop import stop_before_obstacles
-from muster.execution.safeguards.range_memory import CloudView, Load, RangeMemory, flat
+from muster.execution.safeguards.range_memory import Load, RangeMemory, flat
+from muster.execution.senses.clouds import CloudView
 from muster.execution.skills import Ranges, SkillStep, Twist2D
 
 from .body import BODY, stopping_m, velocity
@@ -46,9 +47,10 @@ def cloud(*points, z=0.5):
     return np.array([(at.real, at.imag, z) for at in points]).reshape(-1, 3)
 
 
-def look(memory, here, now, *seen, covers=lambda at: False):
+def look(memory, here, now, *seen, covers=lambda at: False, at_edge=None):
     is_covered = np.array([covers(at) for at in flat(memory.around(here))], bool)
-    memory.update(cloud(*seen), is_covered, here, now)
+    edge = None if at_edge is None else np.full(len(is_covered), at_edge)
+    memory.update(cloud(*seen), is_covered, here, now, edge)
     return sorted(flat(memory.hidden(here)), key=abs)
 
 
@@ -79,12 +81,13 @@ def test_a_thing_that_has_visibly_gone_takes_its_hidden_parts_along(seen, hidden
         (pose(HERE, 1.04), 1),
     ],
 )
-def test_a_point_that_vanishes_before_a_body_at_rest_has_gone(later, count):
+def test_a_point_at_the_edge_that_vanishes_before_a_body_at_rest_has_gone(later, count):
     memory = RangeMemory()
     for now in ticks(11, 10):
         look(memory, pose(HERE, 1), now, 1)
-    assert len(look(memory, later, 11.5)) == 1
-    assert len(look(memory, later, 11.75)) == count
+    assert len(look(memory, later, 11.5, at_edge=True)) == 1
+    assert len(look(memory, later, 11.7, at_edge=False)) == 1
+    assert len(look(memory, later, 11.75, at_edge=True)) == count
 
 
 def test_a_point_that_was_last_seen_while_stopping_stays_until_it_is_forgotten():
@@ -99,11 +102,16 @@ def test_a_point_that_was_last_seen_while_stopping_stays_until_it_is_forgotten()
 @pytest.mark.parametrize(
     ('bearing', 'elevation', 'metres', 'is_covered'),
     [
-        *((0.45, 0.15, 1, True), (-0.45, -0.25, 0.66, True), (0, 0, 0.64, False)),
+        *(
+            (0.4, 0.15, 1, True),
+            (-0.4, -0.25, 0.66, True),
+            (0, 0, 0.64, False),
+            (0, 0, 2.1, False),
+        ),
         *((0.47, 0, 1, False), (-0.47, 0, 1, False), (0, 0.17, 1, False), (0, -0.27, 1, False)),
     ],
 )
-def test_a_field_of_view_is_what_lies_well_within_earlier_returns(
+def test_a_field_of_view_is_what_lies_well_within_the_newest_rays(
     bearing, elevation, metres, is_covered
 ):
     def ray(bearing, elevation, metres):
@@ -112,10 +120,12 @@ def test_a_field_of_view_is_what_lies_well_within_earlier_returns(
         )
 
     field, origin = CloudView(), np.array([0.2, 0.1, 1.0])
-    assert not field.covers(ray(bearing, elevation, metres)).any()
-    for edge in (-0.3, 0.2):
-        field.learn(np.vstack([ray(x, edge, 2) for x in np.linspace(-0.5, 0.5, 30)]), origin)
-    assert field.covers(ray(bearing, elevation, metres)).all() == is_covered
+    assert not field.covers(ray(bearing, elevation, metres))[0].any()
+    rays = [ray(x, y, 2) for x in np.linspace(-0.5, 0.5, 30) for y in np.linspace(-0.3, 0.2, 15)]
+    field.take(np.vstack(rays), origin, np.eye(3))
+    assert field.covers(ray(bearing, elevation, metres))[0].all() == is_covered
+    field.take(ray(3, 0, 2), origin, np.eye(3))
+    assert not field.covers(ray(bearing, elevation, metres))[0].any()
 
 
 @pytest.mark.parametrize(('moved', 'now'), [(0.31, 11), (0, 13)])

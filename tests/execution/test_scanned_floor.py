@@ -19,7 +19,7 @@ from .test_seen_floor import Camera, among
 
 FIELD = PeopleConfig(field_m=1.0)
 BEAMS = 360
-FREE = np.full(BEAMS, math.inf)
+FREE = np.full(BEAMS, 4.9)
 
 
 class Scanner:

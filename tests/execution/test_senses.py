@@ -13,6 +13,7 @@ from tests.plane import pose
 from muster.core.health.handicaps import Handicap
 from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.waits import Wait, WaitKind
+from muster.execution.scanned_floor import Beams
 from muster.execution.senses.battery import BatteryGauge, BatteryReading
 from muster.execution.senses.ranges import RangeInputs, RangeReading, RangeSettings
 from muster.execution.skills import SkillStep, Twist2D
@@ -27,6 +28,7 @@ DETECTORS = {
     'objects': lambda robot, stamp_s: robot.seen.hear_objects({'box': FAR[0]}, (), stamp_s),
     'is_holding': lambda robot, stamp_s: robot.senses.hear_holding(False),
 }
+ALL_ROUND = Beams(-math.pi, math.tau / 72, np.ones(72, bool), 0.0, 5.0)
 STAMPED = ('neighbours', 'people', 'objects')
 
 
@@ -333,7 +335,9 @@ def ranging(things, name='scan', stamp=lambda now: now, sees=lambda points: True
     def send():
         points = np.array([((x - robot.at).real, x.imag, z) for x, z in things]).reshape(-1, 3)
         points, view = points[covers(points)], covers if name == 'scan' else None
-        reading = RangeReading(points, np.zeros(len(points), bool), np.eye(4), view)
+        beams = ALL_ROUND if name == 'scan' else None
+        is_near = np.zeros(len(points), bool)
+        reading = RangeReading(points, is_near, np.eye(4), view, beams, is_filtered=True)
         senses.ranges.hear(name, reading, stamp(robot.now))
 
     robot.drivers[name] = send
@@ -369,7 +373,7 @@ def test_a_range_sensor_that_has_never_worked_stops_the_robot(is_named):
     robot = ranging([])
     del robot.drivers['scan']
     robot.senses.ranges.require(['scan'] * is_named)
-    robot.senses.ranges.sensors['scan'].problem = 'no mount'
+    robot.senses.ranges.sensor('scan').problem = 'no mount'
     assert robot.stops(0)
     assert [*robot.alerts] == ['sensor_failed' if is_named else 'sensor_ignored']
     robot.senses.forget()

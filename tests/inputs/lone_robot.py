@@ -93,6 +93,8 @@ class LoneRobot:
         reading = reading if isinstance(reading, Reading) else Reading(reading)
         body, value, times = self.body, reading.value, (reading.stamp_s, reading.sent_s)
         match name:
+            case _ if callable(value):
+                value(body.ranges)
             case 'odom':
                 variance = stated_variance([value[1], *[0.0] * 35], body.locator.variance)
                 body.hear_odometry(Twist2D(), reading.stamp_s, value[0], variance)

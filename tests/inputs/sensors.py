@@ -10,7 +10,7 @@ from tests.inputs.lone_robot import lone_robot
 
 from muster.execution.senses.scans import Scan
 
-WALL = [(5.0, y / 2, 1.0) for y in range(-4, 5)]
+WALL = [(5.0, y / 10, z / 2) for y in range(-50, 51) for z in range(3)]
 
 
 def scan(front=5.0, rest=5.0, degrees=90):
@@ -72,7 +72,7 @@ def restarted(tmp_path):
         robot.start()
         robot.body.ranges.expect_again('scan', f'delete {tmp_path}')
         assert robot.stops(0) and str(tmp_path) in robot.alerts['sensor_failed']
-        robot.drivers['scan'] = lambda: scan(math.inf, math.inf)
+        robot.drivers['scan'] = lambda: scan(math.inf)
         assert robot.walks()
 
 

@@ -110,7 +110,7 @@ def test_a_sensor_that_has_worked_is_required_by_the_next_process(tmp_path):
         del robot.drivers['scan']
         robot.start(folder=tmp_path)
         assert robot.stops(0) and str(tmp_path) in robot.alerts['sensor_failed']
-        robot.drivers['scan'] = lambda: laser_scan(math.inf, math.inf)
+        robot.drivers['scan'] = lambda: laser_scan(math.inf)
         assert robot.walks()
 
 

@@ -182,16 +182,18 @@ def test_a_stop_reports_drift_a_second_commander_and_a_body_that_moves(wire, rob
 
 
 def scan_of(metres):
-    return LaserScan(
-        angle_min=-0.1, angle_increment=0.1, range_max=10.0, ranges=[math.inf, metres, math.nan]
-    )
+    """Of a wall, with a beam that is invalid and one without a return at its ends."""
+    ranges = [math.inf, *(metres / np.cos(np.arange(-20, 21) * 0.05)), math.nan]
+    return LaserScan(angle_min=-1.05, angle_increment=0.05, range_max=10.0, ranges=ranges)
 
 
 def cloud_of(metres):
     """From a sensor that hangs upside down, 1.2 m high: the obstacle, the floor and a beam."""
-    points = np.array([(metres, 0, 0.5, 0), (0.5, 0, 1.2, 0), (0.5, 0, -1.0, 0)], '<f4')
+    floor = np.outer((0.5, min(metres, 3.0)), np.exp(1j * np.arange(-20, 21) * 0.05)).ravel()
+    floor = [(at.real, at.imag, 1.2, 0) for at in floor]
+    points = np.array([(metres, 0, 0.5, 0), *floor, (0.5, 0, -1.0, 0)], '<f4')
     fields = [PointField(name=x, offset=4 * n, datatype=7, count=1) for n, x in enumerate('xyz')]
-    shape = {'height': 1, 'width': 3, 'point_step': 16, 'row_step': 48}
+    shape = {'height': 1, 'width': len(points), 'point_step': 16, 'row_step': points.nbytes}
     message = PointCloud2(fields=fields, data=points.tobytes(), **shape)
     message.header.frame_id = 'lidar'
     return message

@@ -42,6 +42,11 @@ def test_walls_and_robots_are_measured_from_the_heading(state):
     assert metres[BEHIND] == metres[RIGHT] == math.inf
 
 
+def test_the_edge_of_the_floor_ends_a_beam(state):
+    metres = Lidar(ROOM.model_copy(update={'bounds': (-9, -4, 5, 9)})).ranges(state, 0)
+    assert metres[[BEHIND, RIGHT]] == pytest.approx([4, 5], abs=0.08)
+
+
 def test_a_person_hides_the_wall_and_the_wall_hides_a_person(state):
     for y, expected in ((1.5, 1.5 - ROUND_M), (4.0, 2.9)):
         metres = Lidar(ROOM).ranges(replace(state, people=np.array([[0.0, y, 0.0]])), 0)

@@ -30,10 +30,12 @@ BISECTIONS = 8
 
 
 class Lidar:
-    """Serves all robots of a world. It shows no loads, and a beam ends at the first thing hit."""
+    """Serves all robots of a world. It shows no loads, and a beam ends at the first thing hit,
+    or at the edge of the floor."""
 
     def __init__(self, world: World, seed: int = 0) -> None:
         self._floor = floor_of(world)
+        self._bounds = np.reshape(world.bounds, (2, 1, 2))
         self._leaves = tuple(map(world.leaf, world.doors))
         self._random = np.random.default_rng(seed)
 
@@ -45,6 +47,9 @@ class Lidar:
         metres = np.minimum(
             self._to_solids(state, origin, beams), _to_discs(_discs(state, robot) - origin, beams)
         )
+        with np.errstate(divide='ignore', invalid='ignore'):
+            edges = ((self._bounds - origin) / beams).max(axis=0).min(axis=1)
+        metres = np.where(edges > 0.0, np.minimum(metres, edges), metres)
         metres += self._random.normal(0.0, NOISE_M, BEAMS)
         metres[metres > FAR_M] = math.inf
         metres[metres < NEAR_M] = -math.inf

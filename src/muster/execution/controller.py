@@ -161,6 +161,8 @@ class BodyController:
         if (around := executor.surroundings) is not None:
             senses.detections.follow(around)
             senses.waits_for_person = executor.waits_for_person
+        if senses.ranges is not None:
+            senses.ranges.follow(executor.world, executor.awaits_floor)
         senses.look(step.looks and step.outcome is None)
         after: list[Report | Warn] = [*self._alerts]
         self._alerts.clear()

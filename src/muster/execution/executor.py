@@ -266,6 +266,11 @@ class SkillExecutor:
         return lookout.waits_for if lookout is not None else None
 
     @property
+    def awaits_floor(self) -> bool:
+        """The body stands because its range sensors show no floor ahead."""
+        return self._parts.awaits_floor
+
+    @property
     def is_held(self) -> bool:
         """The body waits for a door or a lift."""
         return self._parts.building.is_held
@@ -351,7 +356,7 @@ class SkillExecutor:
         if step.outcome is not None:
             self.execution = self.dead_man = None
             self._return.cancel()
-        self.waits_unseeing = situation.waits_unseeing
+        self.waits_unseeing, parts.awaits_floor = situation.waits_unseeing, situation.lacks_floor
         if parts.lookout is not None:
             self._note_surroundings(parts.lookout, situation)
         self.wait = self._stated_wait(of_work, situation)
@@ -510,7 +515,7 @@ def _with_cause(step: SkillStep, causes: Sequence[Cause]) -> SkillStep:
     """Add to the activity of a walk why people, or the chance of them, slow it."""
     if not causes or step.wait is not None or not (step.activity and step.command.vx):
         return step
-    text = next((one.text for one in causes if one.limit in ('people', 'seen floor')), '')
+    text = next((x.text for x in causes if x.limit in ('people', 'free floor', 'seen floor')), '')
     return replace(step, activity=f'{step.activity}{SLOWED}{text}') if text else step
 
 

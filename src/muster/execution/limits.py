@@ -24,7 +24,7 @@ from typing import NamedTuple
 
 from muster.core.waits import Wait, WaitKind
 from muster.execution.people.keeper import NO_SOURCE, PERSON
-from muster.execution.people.seen_speed import seen_speed
+from muster.execution.people.seen_speed import seen_speed, shown_speed
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.dead_man import path_for_doors
 from muster.execution.safeguards.obstacle_stop import OBSTACLE, stop_before_obstacles
@@ -41,6 +41,7 @@ COORDINATOR_S = 1.0
 TOLERANCE = 1e-9
 """[m/s] by which rounding may change a velocity."""
 NO_VIEW = Wait(WaitKind.INPUT, CAMERA, 'it shows no floor ahead')
+NO_FLOOR = Wait(WaitKind.INPUT, 'its range sensors', 'they show no free floor ahead')
 
 Limited = tuple[SkillStep, str]
 """A step after a row, and the row's cause in words."""
@@ -246,6 +247,16 @@ def _handicap(step: SkillStep, situation: Situation) -> Limited:
     return step, situation.handicap.reason or 'its driver limits its speed'
 
 
+def _free_floor(step: SkillStep, situation: Situation) -> Limited:
+    view, command = situation.view, step.command
+    if view.ranges is None or view.ranges.floor is None or not (command.vx or command.vy):
+        return step, ''
+    if speed := shown_speed(command, view.pose, view.ranges.floor, situation.parts.body):
+        return no_faster_than(step, speed), 'its range sensors have not shown the floor free'
+    situation.lacks_floor = True
+    return no_faster_than(step, 0.0).waiting(NO_FLOOR), 'its range sensors show no floor ahead'
+
+
 def _seen_floor(step: SkillStep, situation: Situation) -> Limited:
     """This row comes last, so that no other slows a creeping body to less than it can walk."""
     if (seen := situation.view.seen_floor) is None:
@@ -299,6 +310,7 @@ OF_THE_SENSES = (
     Limit('people', _people),
     Limit('ranges', _ranges),
     Limit('handicap', _handicap),
+    Limit('free floor', _free_floor, IN_PLACE),
     Limit('seen floor', _seen_floor, IN_PLACE),
 )
 LIMITS: tuple[Halt | Limit, ...] = (*HALTS, *OF_THE_SITE, *OF_THE_SENSES)

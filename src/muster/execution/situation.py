@@ -82,6 +82,8 @@ class Safeguards:
         """Set once the robot is known to have a limited view of people."""
         self.awaits_view = False
         """In the last step, the body stood because its camera looks elsewhere."""
+        self.awaits_floor = False
+        """The same, because its range sensors show no floor ahead."""
         self._people_config = people
         self._use(world)
 
@@ -141,6 +143,8 @@ class Situation:
     """Only an obstacle that has left the field of view stops the body."""
     lacks_view: bool = False
     """The body stands because no camera shows floor ahead."""
+    lacks_floor: bool = False
+    """The same for its range sensors."""
 
     @property
     def zone_names(self) -> tuple[str, str]:

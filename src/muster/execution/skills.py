@@ -27,6 +27,7 @@ from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.core.waits import Wait
+from muster.execution.free_floor import ShownFloor
 from muster.execution.pilot import STANDING, DockingPilot, Leg
 from muster.execution.policy_link import JointCommand, PolicyLink
 from muster.execution.quick_init import quick_init
@@ -83,6 +84,8 @@ class Ranges:
     """[m] that the body keeps between itself and a point ahead."""
     remembered: NDArray[np.complex128] | None = None
     """Points that have left the field of view, in the same form."""
+    floor: ShownFloor | None = None
+    """The floor that they have shown free."""
 
 
 @dataclass(frozen=True)

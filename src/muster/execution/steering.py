@@ -263,6 +263,7 @@ def _look(lookout: Lookout, step: SkillStep, situation: Situation) -> SkillStep:
         or step.load
         or view.silent_input
         or parts.awaits_view
+        or parts.awaits_floor
         or parts.zone_guard.wait_at
         or parts.building.is_held
         or parts.building.is_riding
@@ -283,5 +284,6 @@ def _holds_skill(situation: Situation) -> bool:
         or parts.building.is_held
         or (guard is not None and guard.holds_skill)
         or (parts.people is not None and parts.people.holds_skill)
+        or parts.awaits_floor
         or (parts.lookout is not None and (parts.lookout.is_looking or parts.awaits_view))
     )

@@ -20,6 +20,8 @@ from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig
 from muster.core.floor.sight import inside, reach_m, view_speed
 from muster.core.types import ConfigurationError
+from muster.execution.free_floor import FREE_M
+from muster.execution.senses.inputs import POINTS, SCAN
 from muster.execution.skills import TOP_SPEED
 from muster.models.serving.ladder_file import LadderFile
 from muster.models.vision.camera_reader import CameraReader
@@ -37,6 +39,8 @@ from muster.sites.world_checks import Finding, Severity
 D435_DEG = 69.4, 42.5
 """The field of view of its colour camera."""
 WIDTH = 640
+LIDAR_FLOOR, LIDAR_AGE_S = (-1j, FREE_M - 1j, FREE_M + 1j, 1j), 0.1
+"""What a range sensor is taken to show, and [s] how often."""
 
 
 @dataclass(frozen=True)
@@ -48,6 +52,8 @@ class Walker:
     top_speed: float = TOP_SPEED
     fov_deg: tuple[float, float] | None = None
     """Of its simulated camera."""
+    has_lidar: bool = False
+    """It has a range sensor, whose floor counts as seen except for a separation."""
 
     @classmethod
     def of(cls, team: Team, robot: RobotEntry) -> Walker:
@@ -57,8 +63,11 @@ class Walker:
         fov_deg = math.degrees(2 * math.atan(half)), drawn.vertical_fov_deg
         is_simulated = 'camera' in robot.model_fields_set
         top_speed = robot.max_speed or TOP_SPEED
-        body = team.body_of(robot)
-        return cls(body, people, top_speed, fov_deg if is_simulated else None)
+        body, has_lidar = (
+            team.body_of(robot),
+            robot.lidar or bool({SCAN, POINTS} & {*robot.sensors}),
+        )
+        return cls(body, people, top_speed, fov_deg if is_simulated else None, has_lidar)
 
 
 def views_of_team(team: Team, folder: Path) -> Iterator[CameraView]:
@@ -123,6 +132,10 @@ def view_of(
     summary += f'. With results {age_s:.2g} s old, this allows {speed:.2f} m/s'
     if walker.people.separation_m:
         summary += f' at a separation of {walker.people.separation_m:g} m'
+    elif walker.has_lidar and speed:
+        ranged = view_speed(LIDAR_FLOOR, LIDAR_AGE_S, walker.body, walker.people)
+        speed = max(speed, min(ranged, top_speed))
+        summary += f', and {speed:.2f} m/s with the floor that its range sensor shows'
     if speed <= CREEP_SPEED:
         summary += '. That is no useful speed'
     corners = tuple((round(one.real, 2), round(one.imag, 2)) for one in seen)

@@ -32,45 +32,8 @@ THING_M = 0.3
 """[m] around a point that has visibly gone, within which hidden points have gone with it."""
 STILL_M, STILL_RAD, STILL_S = 0.02, 0.03, 0.6
 """A body that keeps its pose so well [m, rad] for so long [s] keeps its field of view."""
-SECTORS, EDGE_RAD, BLIND_M = 72, 0.04, 0.6
 LOAD_M, LIFTS_S = 0.1, 3.0
 """[m] by which a load sways between two readings, and [s] in which it is lifted."""
-
-
-class CloudView:
-    """A cloud does not state its field of view, so this learns it from where points have been."""
-
-    def __init__(self) -> None:
-        self._origin = np.zeros(3)
-        self._lowest, self._highest = np.full(SECTORS, np.inf), np.full(SECTORS, -np.inf)
-        self._right, self._left, self._nearest_m = math.inf, -math.inf, BLIND_M
-
-    def learn(self, points: Cloud, origin: NDArray[np.float64]) -> None:
-        """Take all returns of a sensor that is at `origin`, also those of the floor."""
-        self._origin = origin
-        if len(points):
-            sector, bearing, elevation, metres = self._polar(points)
-            np.minimum.at(self._lowest, sector, elevation)
-            np.maximum.at(self._highest, sector, elevation)
-            self._right, self._left = (
-                min(self._right, bearing.min()),
-                max(self._left, bearing.max()),
-            )
-            self._nearest_m = min(self._nearest_m, metres.min())
-
-    def covers(self, points: Cloud) -> Mask:
-        """Which points are well inside the field of view."""
-        sector, bearing, elevation, metres = self._polar(points)
-        inside: Mask = (bearing > self._right + EDGE_RAD) & (bearing < self._left - EDGE_RAD)
-        inside &= elevation > self._lowest[sector] + EDGE_RAD
-        inside &= elevation < self._highest[sector] - EDGE_RAD
-        return inside & (metres > self._nearest_m + CELL_M[0])
-
-    def _polar(self, points: Cloud) -> tuple[NDArray[np.intp], Cloud, Cloud, Cloud]:
-        x, y, z = (points - self._origin).T
-        bearing, flat_m = np.arctan2(y, x), np.hypot(x, y)
-        sector = np.rint(bearing * SECTORS / math.tau).astype(np.intp) % SECTORS
-        return sector, bearing, np.arctan2(z, flat_m), np.hypot(flat_m, z)
 
 
 class RangeMemory:
@@ -95,18 +58,32 @@ class RangeMemory:
         kept = np.abs(flat(self.around(pose))) > within_m
         self._points, self._seen_at = self._points[kept], self._seen_at[kept]
 
-    def update(self, seen: Cloud, is_covered: Mask, pose: Pose2D, now: float) -> None:
-        """Take a reading, and which points of `around` lay in its field of view."""
+    def update(
+        self, seen: Cloud, is_covered: Mask, pose: Pose2D, now: float, at_edge: Mask | None = None
+    ) -> None:
+        """Take a reading, and which points of `around` lay in its field of view.
+
+        Parameters
+        ----------
+        at_edge : for a cloud, the same with the edge of its view. Its rays are sparse, so a point
+            stays until no return is near it, and then takes the parts along that no ray reaches.
+        """
         old, rest, self._now = self.around(pose), self._rest, now
         has_moved = math.hypot(pose.x - rest.x, pose.y - rest.y) > STILL_M
         has_turned = abs(math.remainder(pose.yaw - rest.yaw, math.tau)) > STILL_RAD
         if has_moved or has_turned or pose.level != rest.level or now < self._rests_since:
             self._rest, self._rests_since = pose, now
-        was_seen_from_here = self._seen_at > self._rests_since + STILL_S
-        is_covered = is_covered | (was_seen_from_here & (now - self._seen_at > STILL_S))
         seen = seen[np.abs(flat(seen)) < KEEP_M + THING_M]
         seen = seen[_one_per_cell(seen)]
-        gone = old[is_covered][~_is_near(old[is_covered, :2], seen[:, :2], THING_M / 2)]
+        if at_edge is not None:
+            was_seen_from_here = self._seen_at > self._rests_since + STILL_S
+            is_covered = is_covered | (
+                at_edge & was_seen_from_here & (now - self._seen_at > STILL_S)
+            )
+        has_gone = is_covered.copy()
+        outline = seen[_one_per_cell(seen * (1.0, 1.0, 0.0)), :2]
+        has_gone[is_covered] = ~_is_near(old[is_covered, :2], outline, THING_M / 2)
+        gone, is_covered = old[has_gone], is_covered if at_edge is None else has_gone
         kept = ~is_covered & (np.abs(flat(old)) < KEEP_M) & (pose.level == rest.level)
         kept[kept.copy()] = ~_is_near(old[kept, :2], gone[:, :2], THING_M)
         at = flat(seen) * cmath.rect(1.0, pose.yaw) + complex(pose.x, pose.y)
@@ -151,11 +128,13 @@ def flat(points: Cloud) -> NDArray[np.complex128]:
 
 def _one_per_cell(points: Cloud) -> NDArray[np.intp]:
     """The index of the first point in each cell."""
-    cells = (np.rint(points / CELL_M) % 1024).astype(np.int64) @ (1, 1 << 10, 1 << 20)
-    return np.asarray(np.unique(cells, return_index=True)[1])
+    x, y, z = (np.rint(points[:, n] / CELL_M[n]).astype(np.int64) & 1023 for n in range(3))
+    keys = np.sort((z << 52) | (y << 42) | (x << 32) | np.arange(len(points)))
+    return np.asarray(keys[np.diff(keys >> 32, prepend=-1) != 0] & 0xFFFFFFFF)
 
 
 def _is_near(points: Cloud, others: Cloud, metres: float) -> Mask:
     if not (len(points) and len(others)):
         return np.zeros(len(points), dtype=np.bool_)
-    return np.asarray(np.isfinite(KDTree(others).query(points, distance_upper_bound=metres)[0]))
+    tree = KDTree(others, balanced_tree=False, compact_nodes=False)
+    return np.asarray(np.isfinite(tree.query(points, distance_upper_bound=metres)[0]))

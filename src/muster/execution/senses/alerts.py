@@ -85,6 +85,7 @@ class InputAlerts:
         senses = self._senses
         ranges, battery, at = senses.ranges, senses.battery, senses.odometry.pose
         problem, ignored = (ranges.problem, ranges.ignored) if ranges else ('', '')
+        problem = problem or (ranges.outage if ranges else '')
         yield 'sensor_ignored', ignored
         yield 'sensor_failed', ('' if ignored else problem) or senses.detections.outage
         for one in senses.handicaps.silent(now):

@@ -1,10 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Turns a robot's laser scans and point clouds into the points that its body must stop before.
+"""Turns a robot's scans and clouds into obstacles, and into the floor that they show free.
 
-A sensor counts from its first reading on, usable or not, or from the start if it is required. When
-it then falls silent or has no valid data, the robot is unfit.
+Each frame on a topic is a sensor with its own view, age and health. It counts from its first
+reading on, usable or not, or from the start if it is required. When it then falls silent or has no
+valid data, the robot is unfit.
 """
 
 from __future__ import annotations
@@ -18,25 +19,34 @@ from numpy.typing import NDArray
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.geometry import Points
-from muster.execution.safeguards.range_memory import (
-    Cloud,
-    CloudView,
-    Load,
-    Mask,
-    RangeMemory,
-    flat,
+from muster.core.types import Pose2D
+from muster.execution.free_floor import FreeFloor, ShownFloor
+from muster.execution.safeguards.range_memory import Cloud, Load, Mask, RangeMemory, flat
+from muster.execution.scanned_floor import (
+    REACH_M,
+    Beams,
+    ScannedFloor,
+    meets_people,
+    scanned_floor,
 )
-from muster.execution.scanned_floor import Beams, ScannedFloor, scanned_floor
+from muster.execution.senses.clouds import CloudView
 from muster.execution.senses.inputs import POINTS, SCAN, Delay, Setup, Stamps
 from muster.execution.senses.odometry import OdometryTrack
+from muster.execution.senses.open_space import OpenSpace, Site
 from muster.execution.senses.posture import Posture
 from muster.execution.senses.scans import Scan, ScanReader
 from muster.execution.skills import Ranges
+from muster.runtime.files.world_file import World
 
-REACH_M = 6.0
-"""[m] beyond which no point matters."""
 HEAD = np.array((0.0, 0.0, 1.2))
-"""Where the sensor of a cloud is taken to be that arrives in the base frame."""
+"""Where the sensor of a cloud is taken to be that arrives in the base frame, or in a fixed one."""
+ON_BODY_M = 1.0
+"""[m] from the body's centre within which a frame can be that of a sensor."""
+BLIND_S = 30.0
+"""[s] for which a robot waits for its sensors to show floor ahead, before it is unfit."""
+NO_RETURN = (
+    'has no return, and the site states no open space there: check that nothing covers the scanner'
+)
 
 
 @dataclass(frozen=True)
@@ -49,9 +59,11 @@ class RangeReading:
     mount: NDArray[np.float64]
     """The transform from the sensor's frame to the base frame, as a 4 by 4 matrix."""
     covers: Callable[[Cloud], Mask] | None = None
-    """Which points lie in the field of view of a scan. That of a cloud is learned."""
+    """Which points lie in the field of view of a scan. That of a cloud follows from its points."""
     beams: Beams | None = None
     """Of a scan."""
+    is_filtered: bool = False
+    """A cloud has only the obstacles, and the user states that the floor without any is free."""
 
 
 @dataclass(frozen=True)
@@ -72,7 +84,10 @@ class RangeSensor:
     """What is known of one sensor."""
 
     topic: str
+    """With its frame, if the topic has several."""
     delay: Delay
+    frame: str | None = None
+    """None until a reading has named one."""
     is_used: bool = False
     heard_at: float = -math.inf
     """When its newest reading should have arrived."""
@@ -84,7 +99,15 @@ class RangeSensor:
     load: Load = field(default_factory=Load)
     stamps: Stamps = field(default_factory=Stamps)
     floor: ScannedFloor | None = None
-    """That of its newest reading, in the map."""
+    """That on which its newest reading would have shown a person, in the map."""
+    free: FreeFloor = field(default_factory=FreeFloor)
+    is_blocked: bool = False
+    """The body's load or its own parts hide the way ahead."""
+    looks_away: bool = False
+    """The way ahead is outside the view that it states."""
+    view: CloudView = field(default_factory=CloudView)
+    scanner: ScanReader = field(default_factory=ScanReader)
+    open_space: OpenSpace = field(default_factory=OpenSpace)
 
 
 class RangeInputs:
@@ -93,131 +116,238 @@ class RangeInputs:
     def __init__(
         self, setup: Setup, odometry: OdometryTrack, posture: Posture, settings: RangeSettings
     ) -> None:
-        self.sensors = {
-            name: RangeSensor(setup.topic_of(name), Delay(setup)) for name in (SCAN, POINTS)
-        }
         self._setup, self._odometry, self._posture = setup, odometry, posture
         self._settings = settings
-        self._cloud_view, self._scanner = CloudView(), ScanReader()
+        self.sensors: dict[str, tuple[RangeSensor, ...]] = {
+            name: (RangeSensor(setup.topic_of(name), Delay(setup)),) for name in (SCAN, POINTS)
+        }
+        """By topic."""
+        self._site: Site | None = None
+        self._held_up_since = math.inf
+
+    def sensor(self, name: str, frame: str = '') -> RangeSensor:
+        """The sensor with a frame on `SCAN` or `POINTS`, which counts from now on."""
+        known, topic = self.sensors[name], self._setup.topic_of(name)
+        if (found := next((x for x in known if x.frame in (frame, None)), None)) is None:
+            found = RangeSensor(topic, Delay(self._setup))
+            known = self.sensors[name] = (*known, found)
+        if found.frame is None:
+            found.frame = frame
+            for one in known if len(known) > 1 else ():
+                one.topic = f'{topic} in the frame {one.frame!r}'
+        return found
+
+    @property
+    def _all(self) -> list[RangeSensor]:
+        return [one for some in self.sensors.values() for one in some]
+
+    @property
+    def _heard(self) -> list[RangeSensor]:
+        return [one for one in self._all if math.isfinite(one.heard_at)]
 
     @property
     def problem(self) -> str:
         """Why the robot cannot rely on its sensors; empty if it can. Any thread."""
-        for one in self.sensors.values():
+        for one in self._all:
             is_known = one.is_used or one.problem
             if is_known and self._setup.time() - one.heard_at > self._setup.timeout_s():
                 how = 'late' if one.is_late else 'silent'
                 return one.problem or f'{one.topic} is {how}: check the sensor and its driver'
-        return ''
+        return self.outage if self._setup.time() - self._held_up_since > BLIND_S else ''
+
+    @property
+    def outage(self) -> str:
+        """Why the body could not walk ahead when it last wanted to, and still cannot."""
+        if math.isinf(self._held_up_since):
+            return ''
+        return (
+            f'no free floor ahead is shown by {" or ".join(one.topic for one in self._heard)}: '
+            'check that nothing covers the sensor, and run `muster locate --confirm` if a thing '
+            'has been taken away'
+        )
 
     @property
     def ignored(self) -> str:
         """The `problem`, if it is that of a sensor that is not named and has never been usable."""
-        unknown = (one.problem for one in self.sensors.values() if not one.is_used)
+        unknown = (one.problem for one in self._all if not one.is_used)
         return problem if (problem := self.problem) in unknown else ''
 
     def require(self, names: Collection[str]) -> None:
-        for name, sensor in self.sensors.items():
-            sensor.is_used |= name in names
+        for name, sensors in self.sensors.items():
+            sensors[0].is_used |= name in names
 
-    def expect_again(self, name: str, if_removed: str) -> None:
-        """Require a sensor that has worked for an earlier process. `if_removed` is a remedy."""
-        sensor = self.sensors[name]
-        sensor.is_used = True
-        sensor.problem = (
-            f'{sensor.topic} has worked before, and is silent: check the sensor; if it has been '
-            f'removed, {if_removed}'
-        )
+    def expect_again(self, name: str, if_removed: str, frames: Sequence[str] = ()) -> None:
+        """Require the sensors that have worked for an earlier process. `if_removed` is a remedy.
+        A single sensor may come back in another frame."""
+        several = [self.sensor(name, one) for one in frames] if len(frames) > 1 else ()
+        for sensor in several or self.sensors[name]:
+            sensor.is_used = True
+            sensor.problem = (
+                f'{sensor.topic} has worked before, and is silent: check the sensor; if it has '
+                f'been removed, {if_removed}'
+            )
+
+    def follow(self, world: World, is_held_up: bool) -> None:
+        """Take the site, and whether the body stands for lack of free floor ahead."""
+        if not (self._site and self._site.world is world):
+            self._site = Site(world)
+        if is_held_up:
+            self._held_up_since = min(self._held_up_since, self._setup.time())
+        elif math.isfinite(self._held_up_since) and not _is_blind(self._heard):
+            self._held_up_since = math.inf
 
     def forget(self) -> None:
         """Drop the obstacles that are out of view, and the sensors that have never been usable."""
-        for one in self.sensors.values():
-            one.problem = one.problem if one.is_used else ''
+        self._held_up_since = math.inf
+        for one in self._all:
+            one.problem, one.open_space = one.problem if one.is_used else '', OpenSpace()
             one.memory.forget(self._odometry.pose)
 
     def ranges(self) -> Ranges | None:
         """What all sensors last saw; None on a robot that has none."""
-        heard = [one for one in self.sensors.values() if math.isfinite(one.heard_at)]
-        if not heard:
+        if not (heard := self._heard):
             return None
         age_s = self._setup.time() - min(one.heard_at for one in heard)
         points = np.concatenate([one.points for one in heard])
         hidden = np.concatenate([flat(one.memory.hidden(self._odometry.pose)) for one in heard])
-        settings = self._settings
-        return Ranges(points, age_s, settings.clearance_m(), _outside(hidden, settings.radius_m))
+        settings, floor = (
+            self._settings,
+            ShownFloor(tuple(x.free for x in heard), _is_blind(heard)),
+        )
+        hidden = _outside(hidden, settings.radius_m)
+        return Ranges(points, age_s, settings.clearance_m(), hidden, floor)
 
     @property
     def scanned(self) -> ScannedFloor | None:
-        """The floor that the scanner shows free, while it works."""
-        scanner = self.sensors[SCAN]
-        is_fresh = self._setup.time() - scanner.heard_at <= self._setup.timeout_s()
-        return scanner.floor if is_fresh else None
+        """The floor on which a working sensor would show a person: the one that sees most."""
+        since = self._setup.time() - self._setup.timeout_s()
+        floors = [x.floor for x in self._all if x.floor is not None and x.heard_at >= since]
+        return max(floors, key=_extent, default=None)
 
-    def hear_unreadable(self, name: str, why: str) -> None:
+    def hear_unreadable(self, name: str, why: str, frame: str = '') -> None:
         """Take a reading that cannot be used, which counts as silence."""
-        sensor = self.sensors[name]
+        sensor = self.sensor(name, frame) if frame else self.sensors[name][0]
         sensor.problem = f'{sensor.topic} cannot be read: {why}; check its driver'
 
     def hear_scan(
-        self, scan: Scan, mount: Callable[[], NDArray[np.float64]], stamp_s: float
+        self, scan: Scan, mount: Callable[[], NDArray[np.float64]], stamp_s: float, frame: str = ''
     ) -> None:
         """Take the beams of `SCAN`. It raises what `mount` raises, if they are usable."""
+        sensor = self.sensor(SCAN, frame)
+        reader, pose = sensor.scanner, self._odometry.pose
         try:
-            points, is_near = self._scanner.read(scan)
+            points, is_near = reader.read(scan)
         except ValueError as error:
-            self.hear_unreadable(SCAN, str(error))
+            self.hear_unreadable(SCAN, str(error), frame)
             return
-        reading = RangeReading(points, is_near, mount(), self._scanner.covers, self._scanner.beams)
-        self.hear(SCAN, reading, stamp_s)
+        placed = mount()
+        if self._odometry.was_heard and self._posture.is_upright:
+            sweep, now = reader.sweep(placed, pose, self._settings.radius_m), self._setup.time()
+            reader.distrust(sensor.open_space.doubts(sweep, self._site, pose, now, self._load_m))
+        else:
+            sensor.open_space = OpenSpace()
+        if not (len(points) or reader.beams.is_valid.any()):
+            sensor.problem = f'{sensor.topic} {NO_RETURN}'
+            return
+        reading = RangeReading(points, is_near, placed, reader.covers, reader.beams)
+        self.hear(SCAN, reading, stamp_s, frame)
 
-    def hear(self, name: str, reading: RangeReading, stamp_s: float) -> None:
+    def hear(self, name: str, reading: RangeReading, stamp_s: float, frame: str = '') -> None:
         """Take a reading of `SCAN` or `POINTS`."""
-        sensor, settings = self.sensors[name], self._settings
+        sensor, settings, odometry = self.sensor(name, frame), self._settings, self._odometry
         if sensor.stamps.repeats(stamp_s, reading.points.tobytes()):
             sensor.problem = f'{sensor.topic} repeats an old measurement: check its driver'
             return
         turn, origin = reading.mount[:3, :3], reading.mount[:3, 3]
-        seen, old = reading.points @ turn.T + origin, sensor.memory.around(self._odometry.pose)
-        is_in_reach = np.abs(flat(seen)) < REACH_M
-        counts = is_in_reach.copy()
+        seen = reading.points @ turn.T + origin
+        metres = np.abs(flat(seen))
+        is_beyond_body, is_in_reach = metres > settings.radius_m, metres < REACH_M
+        if reading.covers is None and not (reading.is_filtered or is_beyond_body.any()):
+            self.hear_unreadable(name, 'the cloud shows nothing beyond the body', frame)
+            return
+        now = self._setup.time()
+        late_s = sensor.delay.of(stamp_s, now)
+        pose = odometry.pose_before(late_s) if late_s and odometry.was_heard else odometry.pose
+        is_own = np.zeros(len(seen), np.bool_)
         for low, high in settings.own_parts:
-            counts &= ((seen < low) | (seen > high)).any(axis=1)
+            is_own |= ((seen >= low) & (seen <= high)).all(axis=1)
+        counts, old, at_edge = is_in_reach & ~is_own, sensor.memory.around(pose), None
         if reading.covers is not None:
             is_covered = reading.covers((old - origin) @ turn)
         else:
-            is_beyond_body = np.abs(flat(seen)) > settings.radius_m
-            self._cloud_view.learn(seen[is_beyond_body], origin if origin.any() else HEAD)
-            is_covered, (lowest_m, highest_m) = self._cloud_view.covers(old), settings.heights_m()
+            origin = origin if origin[2] > 0.01 and abs(complex(*origin[:2])) < ON_BODY_M else HEAD
+            ends = seen.compress(is_beyond_body & ~is_own, axis=0)
+            sensor.view.take(ends, origin, turn, reading.is_filtered)
+            is_covered, at_edge = sensor.view.covers(old)
+            lowest_m, highest_m = settings.heights_m()
             counts &= (seen[:, 2] >= lowest_m) & (seen[:, 2] <= highest_m)
+        is_own |= counts & (is_beyond_body | reading.is_near)
         counts[counts.copy()] = self._take(
-            sensor, seen[counts], reading.is_near[counts], is_covered
+            sensor,
+            seen.compress(counts, axis=0),
+            reading.is_near[counts],
+            is_covered,
+            at_edge,
+            pose,
         )
-        now = self._setup.time()
-        late_s = sensor.delay.of(stamp_s, now)
         sensor.heard_at, sensor.is_late = now - late_s, late_s > self._setup.timeout_s() / 2
         sensor.problem, sensor.is_used = '', True
-        if reading.beams is not None and self._odometry.was_heard:
-            beams = reading.beams._replace(far_m=min(reading.beams.far_m, REACH_M))
-            own = flat(seen[is_in_reach & ~counts])
-            floor = scanned_floor(beams, reading.mount, flat(seen[counts]), own)
-            sensor.floor = floor and floor.seen_from(
-                self._odometry.pose_before(late_s), now - late_s
-            )
+        hiding = flat(seen[is_own & ~counts] - origin)
+        sensor.is_blocked = bool((np.abs(hiding.imag) < 0.1 * hiding.real).any())
+        if not odometry.was_heard:
+            return
+        obstacles = seen.compress(counts, axis=0)
+        if reading.beams is None:
+            floor = sensor.view.floor(obstacles, settings.heights_m()[1])
+            of_people = None if reading.is_filtered else floor.for_people(origin[2])
+        else:
+            beams, own = reading.beams, flat(seen[is_in_reach & ~counts])
+            floor = scanned_floor(beams, reading.mount, flat(obstacles), own)
+            of_people = floor if meets_people(reading.mount) else None
+            sensor.looks_away = not beams.spans(complex(turn[0, 0], turn[0, 1]))
+        sensor.floor = of_people and of_people.seen_from(pose, sensor.heard_at)
+        sensor.free.take(floor.seen_from(pose, now), pose, now, self._setup.timeout_s())
 
-    def _take(self, sensor: RangeSensor, seen: Cloud, is_near: Mask, is_covered: Mask) -> Mask:
+    @property
+    def _load_m(self) -> float:
+        return self._settings.load_reach_m() if self._posture.is_holding else 0.0
+
+    def _take(
+        self,
+        sensor: RangeSensor,
+        seen: Cloud,
+        is_near: Mask,
+        is_covered: Mask,
+        at_edge: Mask | None,
+        pose: Pose2D,
+    ) -> Mask:
         """Keep the points that are neither the body nor its load, and return which those are."""
-        posture, pose, now = self._posture, self._odometry.pose, self._setup.time()
-        reach_m = self._settings.load_reach_m() if posture.is_holding else 0.0
+        posture, now, reach_m = self._posture, self._setup.time(), self._load_m
         counts = is_near | (np.abs(flat(seen)) > self._settings.radius_m)
         counts &= ~sensor.load.covers(seen, reach_m, pose, now)
         if self._odometry.was_heard and posture.is_upright:
-            sensor.memory.update(seen[counts & ~is_near], is_covered, pose, now)
+            sensor.memory.update(
+                seen.compress(counts & ~is_near, axis=0), is_covered, pose, now, at_edge
+            )
         if sensor.load.is_lifting or posture.is_fallen:  # A falling sensor takes floor for things.
             sensor.memory.forget(pose, math.inf if posture.is_fallen else reach_m)
-        sensor.points = _outside(flat(seen[counts]), self._settings.radius_m)
+        sensor.points = _outside(flat(seen)[counts], self._settings.radius_m)
         return np.asarray(counts)
+
+
+def _is_blind(sensors: Sequence[RangeSensor]) -> bool:
+    """Whether no sensor shows the way ahead, although one should."""
+    is_explained = all(x.looks_away for x in sensors) or any(x.is_blocked for x in sensors)
+    return not (is_explained or any(x.free.watches_way for x in sensors))
+
+
+def _extent(floor: ScannedFloor) -> tuple[bool, int]:
+    """Coarse, so that two similar sensors do not take turns."""
+    return floor.watches_way, round(np.count_nonzero(floor.free_m) * abs(floor.step_rad) / 2)
 
 
 def _outside(points: Points, radius_m: float) -> Points:
     """Move points that are inside the body to just outside it, where they count as obstacles."""
-    return np.asarray(np.maximum(np.abs(points), radius_m + 0.01) * np.exp(1j * np.angle(points)))
+    is_inside, points = np.abs(points) < radius_m + 0.01, points.copy()
+    points[is_inside] = (radius_m + 0.01) * np.exp(1j * np.angle(points[is_inside]))
+    return points

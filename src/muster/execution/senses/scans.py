@@ -1,24 +1,25 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Reads laser scans, and tells a covered scanner and the body's own parts from free floor."""
+"""Reads laser scans, and tells the body's own parts from things that are too near to measure."""
 
 from __future__ import annotations
 
+import cmath
 import math
 from collections.abc import Sequence
 from typing import NamedTuple
 
 import numpy as np
+from numpy.typing import NDArray
 
-from muster.execution.safeguards.range_memory import Cloud, Mask
-from muster.execution.scanned_floor import Beams
+from muster.core.types import Pose2D
+from muster.execution.safeguards.range_memory import THING_M, Cloud, Mask, flat
+from muster.execution.scanned_floor import REACH_M, Beams
+from muster.execution.senses.open_space import Sweep, resampled
 
 OWN_RAD = 0.8
 """[rad] of a scan that one part of the body covers at most."""
-BLIND_RAD = 1.5
-"""[rad] of beams that turn invalid at once when a scanner is covered. Some drivers also report
-free space as invalid, but that comes into view gradually."""
 
 
 class Scan(NamedTuple):
@@ -32,61 +33,74 @@ class Scan(NamedTuple):
 
 
 class ScanReader:
-    """Reads one scanner. By REP 117, -inf is too near to measure, +inf is free, and NaN is an
+    """Reads one scanner. By REP 117, -inf is too near to measure, +inf is no return, and NaN is an
     error. A narrow sector that has never been anything but too near is a part of the body."""
 
     def __init__(self) -> None:
-        self._is_own: Mask = np.empty(0, dtype=np.bool_)
-        self._was_valid = self._is_blind = self._is_own
-        self._scan = Scan()
+        self._is_own: Mask | None = None
+        self._scan, self._ways = Scan(), np.empty((0, 3))
+        self._metres = np.empty(0)
+        """How far each beam of the newest scan is free; 0 for one that tells nothing."""
 
     def read(self, scan: Scan) -> tuple[Cloud, Mask]:
         """The points, and which of them are too near. ValueError if the scanner is blind."""
         metres = np.array(scan.ranges, dtype=np.float64)
         is_near, is_measured = metres == -np.inf, (metres >= scan.range_min) & (metres > 0.0)
         has_form = math.isfinite(scan.angle_min + scan.angle_increment + scan.range_min)
-        is_valid, step = is_near | is_measured, abs(scan.angle_increment) or 1.0
-        if len(self._is_own) != len(metres):
-            self._was_valid = self._is_blind = np.zeros_like(is_valid)
-            self._is_own = _narrow(is_near, OWN_RAD / step)
-        self._is_own &= ~is_measured
-        is_near &= ~self._is_own
+        if has_form and len(metres):
+            if self._is_own is None:
+                self._is_own = _narrow(is_near, OWN_RAD / (abs(scan.angle_increment) or 1.0))
+            self._is_own = resampled(self._is_own, len(metres)) & ~is_measured
+            is_near &= ~self._is_own
         if not (has_form and (is_near | is_measured).any()):
             raise ValueError('the scan holds no valid measurement')
-        if 2 * (self._is_blind & is_valid).sum() >= self._is_blind.sum():
-            lost = self._was_valid & ~is_valid
-            self._is_blind = lost & ~_narrow(~is_valid, BLIND_RAD / step / 2)
-            self._is_blind &= bool(self._is_blind.sum() * step >= BLIND_RAD)
-        self._was_valid = is_valid
-        if self._is_blind.any():
-            raise ValueError('a wide sector has lost its measurements, so it may be covered')
-        self._scan = scan
-        is_hit = is_near | (
-            is_measured & np.isfinite(metres) & ~(metres > (scan.range_max or np.inf))
-        )
+        metres[metres > (scan.range_max or np.inf)] = np.inf
+        angles = scan.angle_min + scan.angle_increment * np.arange(len(metres))
+        self._ways = np.column_stack((np.cos(angles), np.sin(angles), np.zeros_like(angles)))
+        self._scan, self._metres = scan, np.where(is_measured, metres, 0.0)
+        is_hit = is_near | (is_measured & np.isfinite(metres))
         metres[is_near] = max(scan.range_min, 0.01)
-        metres, angles = (
-            metres[is_hit],
-            scan.angle_min + scan.angle_increment * np.flatnonzero(is_hit),
+        return self._ways[is_hit] * metres[is_hit, np.newaxis], is_near[is_hit]
+
+    def sweep(self, mount: NDArray[np.float64], pose: Pose2D, radius_m: float) -> Sweep:
+        """The newest scan in the map, as a body with a radius took it at a pose."""
+        scan, turn = self._scan, cmath.rect(1.0, pose.yaw)
+        eye, ways = complex(mount[0, 3], mount[1, 3]), flat(self._ways @ mount[:3, :3].T)
+        is_open = np.isinf(self._metres)
+        metres = np.where(is_open, 0.0, self._metres)
+        return Sweep(
+            complex(pose.x, pose.y) + turn * eye,
+            turn * np.exp(1j * np.angle(ways)),
+            metres * np.abs(ways),
+            (metres > 0.0) & (np.abs(eye + ways * metres) > radius_m),
+            is_open,
+            abs(scan.angle_increment),
+            min(self.beams.far_m, REACH_M),
         )
-        points = metres * np.cos(angles), metres * np.sin(angles), np.zeros_like(metres)
-        return np.column_stack(points), is_near[is_hit]
+
+    def distrust(self, beams: Mask) -> None:
+        """Take some beams of the newest scan for invalid."""
+        self._metres[beams] = 0.0
 
     @property
     def beams(self) -> Beams:
         """Where the newest scan has looked."""
         scan = self._scan
-        is_valid = self._was_valid & (np.asarray(scan.ranges) > 0.0)
         far_m = scan.range_max if scan.range_max > 0.0 else math.inf
-        return Beams(scan.angle_min, scan.angle_increment, is_valid, scan.range_min, far_m)
+        return Beams(
+            scan.angle_min, scan.angle_increment, self._metres > 0.0, scan.range_min, far_m
+        )
 
     def covers(self, points: Cloud) -> Mask:
-        """Which points lay in the field of view of the newest scan."""
-        scan, (x, y, _) = self._scan, points.T
-        span = scan.angle_increment * (len(scan.ranges) - 1)
-        off = (np.arctan2(y, x) - scan.angle_min - span / 2 + math.pi) % math.tau - math.pi
-        is_within = np.abs(off) <= (abs(span) + abs(scan.angle_increment)) / 2
-        return np.asarray(is_within & (np.hypot(x, y) > scan.range_min + 0.05))
+        """Which points the beams of the newest scan have reached."""
+        scan, (x, y, _), count = self._scan, points.T, len(self._metres)
+        step_rad, metres = scan.angle_increment or 1.0, np.hypot(x, y)
+        middle = scan.angle_min + step_rad * (count - 1) / 2
+        off = (np.arctan2(y, x) - middle + math.pi) % math.tau - math.pi
+        beam = np.rint(off / step_rad + (count - 1) / 2).astype(int)
+        free_m = np.where((beam >= 0) & (beam < count), self._metres[beam % count], 0.0)
+        is_in_range = (metres > scan.range_min + 0.05) & (metres < self.beams.far_m)
+        return np.asarray(is_in_range & (free_m > np.maximum(metres - THING_M / 2, 0.0)))
 
 
 def _narrow(beams: Mask, most: float) -> Mask:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 import os
 from collections.abc import Callable, Collection, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -30,11 +31,12 @@ from muster.ros.base.robot_parameters import CLEARANCE, HIGHEST, LOAD_REACH, LOW
 from muster.ros.base.stamps import seconds
 from muster.ros.skills.body import Body
 from muster.ros.skills.range_messages import read_cloud
-from muster.ros.skills.transform_tree import Matrix, TransformError
+from muster.ros.skills.transform_tree import Matrix, TransformError, frame_name
 from muster.runtime.files.units import parse_angle, parse_number
 
 TOPICS = (names.SCAN, names.POINTS)
-NEWEST = QoSProfile(depth=1, reliability=ReliabilityPolicy.BEST_EFFORT)
+NEWEST = QoSProfile(depth=4, reliability=ReliabilityPolicy.BEST_EFFORT)
+"""Sensors that share a topic must not displace each other's readings."""
 
 
 class RangeSensors(RangeInputs):
@@ -85,41 +87,60 @@ class RangeSensors(RangeInputs):
         self._node, self._body = node, body
         self._mounts = {name: _mount(name, mounts[name]) for name in TOPICS}
         self._markers = {name: folder / f'uses_{name}' for name in TOPICS} if folder else {}
-        """Empty files that show the robot's next process which sensors have been usable."""
+        """Files that show the robot's next process the frames of the sensors that were usable."""
+        self._noted: dict[str, set[str]] = {name: set() for name in TOPICS}
         self.require(required)
         for name, marker in self._markers.items():
             if os.access(marker, os.F_OK):
-                self.expect_again(name, f'delete {marker} and restart the robot')
+                remedy = f'delete {marker} and restart the robot'
+                self.expect_again(name, remedy, _frames_in(marker))
         for name, kind in zip(TOPICS, (LaserScan, PointCloud2), strict=True):
             node.create_subscription(kind, name, guard(partial(self._on_message, name)), NEWEST)
         body.ranges = self
 
     def _on_message(self, name: str, message: LaserScan | PointCloud2) -> None:
-        sensor = self.sensors[name]
-        was_used = sensor.is_used
+        frame = frame_name(message.header.frame_id)
         try:
-            self._pass_on(name, message)
+            self._pass_on(name, frame, message)
         except TransformError as error:
+            sensor = self.sensor(name, frame)
             sensor.problem = f'{sensor.topic}: {error}, or set the parameter {name}_mount'
         except ValueError as error:
-            self.hear_unreadable(name, str(error))
-        if sensor.is_used and not was_used and name in self._markers:
+            self.hear_unreadable(name, str(error), frame)
+        used = {x.frame for x in self.sensors[name] if x.is_used and x.frame is not None}
+        if used != self._noted[name] and name in self._markers:
+            self._noted[name] = used
             try:
-                self._markers[name].touch()
+                self._markers[name].write_text(''.join(f'{x}\n' for x in sorted(used)), 'utf-8')
             except OSError as error:
                 self._node.get_logger().warning(f'{error}: name the sensor in the team file')
 
-    def _pass_on(self, name: str, message: LaserScan | PointCloud2) -> None:
+    def _pass_on(self, name: str, frame: str, message: LaserScan | PointCloud2) -> None:
+        if frame:
+            self.sensor(name, frame)
         stamp_s = seconds(message.header.stamp)
         mount = partial(self._mount_of, name, message.header.frame_id, stamp_s)
         if isinstance(message, LaserScan):
-            self.hear_scan(Scan(*(getattr(message, x) for x in Scan._fields)), mount, stamp_s)
+            scan = Scan(*(getattr(message, x) for x in Scan._fields))
+            self.hear_scan(scan, mount, stamp_s, frame)
             return
-        points = read_cloud(message, switch(self._node, MAY_BE_EMPTY))
-        self.hear(name, RangeReading(points, np.zeros(len(points), np.bool_), mount()), stamp_s)
+        points = read_cloud(message, is_filtered := switch(self._node, MAY_BE_EMPTY))
+        is_near = np.zeros(len(points), np.bool_)
+        reading = RangeReading(points, is_near, mount(), is_filtered=is_filtered)
+        self.hear(name, reading, stamp_s, frame)
 
     def _mount_of(self, name: str, frame: str, stamp_s: float) -> Matrix:
+        if len(self.sensors[name]) > 1:  # A stated mount is for the sensor that tf lacks.
+            with suppress(TransformError):
+                return self._body.mount_of(frame, stamp_s)
         return self._body.mount_of(frame, stamp_s, self._mounts[name])
+
+
+def _frames_in(marker: Path) -> list[str]:
+    try:
+        return marker.read_text('utf-8', 'replace').splitlines()
+    except OSError:
+        return []
 
 
 def _boxes(texts: Collection[str]) -> list[tuple[Cloud, Cloud]]:

@@ -1,0 +1,157 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Decides where a laser scanner's beams without a return show open space.
+
+A covered beam reads +inf too. So such beams count only while others have a return, or the site is
+open all round; and not where the map, or a thing that has just been seen, should have ended them.
+Places are complex numbers in the map [m].
+"""
+
+from __future__ import annotations
+
+import math
+from typing import NamedTuple
+
+import numpy as np
+from numpy.typing import NDArray
+
+from muster.core.floor.sight import Mask
+from muster.core.segments import Points
+from muster.core.types import Pose2D
+from muster.execution.safeguards.range_memory import KEEP_M
+from muster.execution.scanned_floor import HIGHEST_M
+from muster.runtime.files.floor import Floor, floor_of
+from muster.runtime.files.world_file import World
+
+WIDE_RAD = 0.35
+"""[rad] of beams that lack an expected return, from which the open sector around them is
+unknown as a whole. A map has smaller errors."""
+SURE_SHARE = 0.8
+"""Of a scanner's range, within which a return is expected."""
+MOVES_M, MOVES_M_S, MOVES_RAD = 0.2, 1.5, 0.15
+"""By which a return may move between two scans: [m] at once, [m/s], and [rad] by pose errors."""
+LEAST_RETURNS, THIN_M = 3, 0.1
+"""That must vanish, since dust gives fewer; and [m] around each that a beam must not pass."""
+MAP_BEAMS = 90
+"""At most so many are compared with the map."""
+
+
+class Sweep(NamedTuple):
+    """The beams of one scan, in the map."""
+
+    eye: complex
+    ways: Points
+    """The direction of each, as a unit vector."""
+    metres: NDArray[np.float64]
+    is_return: Mask
+    """Which have ended beyond the body."""
+    is_open: Mask
+    """Which have met nothing, by the driver."""
+    step_rad: float
+    far_m: float
+
+
+class Site:
+    """What a scanner can expect of a world."""
+
+    def __init__(self, world: World) -> None:
+        self.world = world
+        tall = {
+            'walls': tuple(one for one in world.walls if one.height >= HIGHEST_M),
+            'boxes': tuple(one for one in world.boxes if one.size[2] >= HIGHEST_M),
+            'stairs': (),
+        }
+        self._tall = world.model_copy(update=tall)
+        self._leaves = tuple(map(world.leaf, world.doors))
+
+    def floor(self, level: str) -> Floor:
+        """With the solids over which no beam passes."""
+        return floor_of(self._tall, level)
+
+    def is_at_door(self, points: Points) -> Mask:
+        is_near = np.zeros(len(points), np.bool_)
+        for leaf in self._leaves:
+            is_near |= np.abs(points - complex(*leaf.center)) < leaf.size[1] / 2 + MOVES_M
+        return is_near
+
+
+class OpenSpace:
+    """Follows one scanner."""
+
+    def __init__(self) -> None:
+        self._expected: Points = np.empty(0, complex)
+        """The newest returns, and the near ones that have vanished."""
+        self._has_lost: Mask = np.zeros(1, np.bool_)
+        """The beams that have lost their returns at once, and have had none since."""
+        self._pose, self._heard_at = Pose2D(0.0, 0.0), -math.inf
+
+    def doubts(
+        self, sweep: Sweep, site: Site | None, pose: Pose2D, now: float, load_m: float
+    ) -> Mask:
+        """Take a scan, and return which of its open beams show nothing. A thing within `load_m`
+        of the body may be lifted out of the scan."""
+        missing = self._missing(sweep, pose, now)
+        missing = missing[np.abs(missing - complex(pose.x, pose.y)) > load_m]
+        if site is not None:
+            missing = missing[~site.is_at_door(missing)]
+        is_sure = sweep.is_return & (sweep.metres < SURE_SHARE * sweep.far_m)
+        returns = sweep.eye + sweep.ways[is_sure] * sweep.metres[is_sure]
+        self._expected = np.concatenate((returns, missing[np.abs(missing - sweep.eye) < KEEP_M]))
+        has_lost = resampled(self._has_lost, len(sweep.ways))
+        if 2 * (has_lost & sweep.is_return).sum() >= has_lost.sum():
+            has_lost = np.zeros_like(has_lost)
+        lacks = sweep.is_open & _passes(sweep, missing)
+        has_lost = (has_lost & ~sweep.is_return) | lacks
+        self._has_lost = has_lost & _in_wide_sector(sweep, has_lost)
+        if site is None or not sweep.is_open.any():
+            return sweep.is_open
+        floor, sure_m = site.floor(pose.level), SURE_SHARE * sweep.far_m
+        if not sweep.is_return.any() and floor.room_at(pose) < sure_m:
+            return sweep.is_open
+        has_lost = has_lost | _meets_map(sweep, floor, sure_m)
+        return np.asarray(sweep.is_open & (lacks | _in_wide_sector(sweep, has_lost)))
+
+    def _missing(self, sweep: Sweep, pose: Pose2D, now: float) -> Points:
+        """The expected returns that have neither moved, nor been replaced by another."""
+        before, seconds, self._pose, self._heard_at = self._pose, now - self._heard_at, pose, now
+        points = self._expected if pose.level == before.level else self._expected[:0]
+        if not len(points) or sweep.is_return.all():
+            return points[:0]
+        offsets, order = points - sweep.eye, np.argsort(np.angle(sweep.ways))
+        beams = order[np.searchsorted(np.angle(sweep.ways)[order], np.angle(offsets)) % len(order)]
+        is_looked_at = np.abs(np.angle(offsets / sweep.ways[beams])) < 2 * sweep.step_rad
+        offsets = offsets[is_looked_at & ~sweep.is_return[beams]]
+        turned = abs(math.remainder(pose.yaw - before.yaw, math.tau))
+        moved_m = MOVES_M + MOVES_M_S * seconds + np.abs(offsets) * (MOVES_RAD + turned)
+        returns = sweep.ways[sweep.is_return] * sweep.metres[sweep.is_return]
+        apart_m = np.abs(offsets[:, np.newaxis] - returns).min(axis=1, initial=math.inf)
+        is_missing = apart_m > moved_m
+        return np.asarray(sweep.eye + offsets[is_missing & (is_missing.sum() >= LEAST_RETURNS)])
+
+
+def resampled(beams: Mask, count: int) -> Mask:
+    """The same sectors, for a scan with another number of beams."""
+    return np.asarray(beams[np.arange(count) * len(beams) // max(count, 1)])
+
+
+def _passes(sweep: Sweep, points: Points) -> Mask:
+    """Which beams pass close by any of some points."""
+    seen = (points - sweep.eye)[:, np.newaxis] / sweep.ways
+    return np.asarray(((seen.real > 0.0) & (np.abs(seen.imag) < THIN_M)).any(axis=0))
+
+
+def _meets_map(sweep: Sweep, floor: Floor, metres: float) -> Mask:
+    stride = math.ceil(len(sweep.ways) / MAP_BEAMS)
+    ends = sweep.eye + metres * sweep.ways[::stride]
+    starts = np.broadcast_to((sweep.eye.real, sweep.eye.imag), (len(ends), 2))
+    meets = floor.hides(starts, np.column_stack((ends.real, ends.imag)))
+    return np.asarray(np.repeat(meets, stride)[: len(sweep.ways)] & sweep.is_open)
+
+
+def _in_wide_sector(sweep: Sweep, beams: Mask) -> Mask:
+    """Which beams share a sector without a return with `WIDE_RAD` of the given ones."""
+    sector = np.cumsum(sweep.is_return)
+    if len(sector) * sweep.step_rad > math.tau - 2 * sweep.step_rad:
+        sector[sector == sector[-1]] = 0
+    return np.asarray(np.bincount(sector, beams)[sector] * sweep.step_rad >= WIDE_RAD)
