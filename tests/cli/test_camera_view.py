@@ -19,11 +19,11 @@ G1, GUIDE = {'height': 1.26, 'x': 0.05, 'pitch': 0.831}, {'height': 1.26, 'pitch
 AHEAD, BEHIND = (0j, 4 - 2j, 4 + 2j), (0j, -4 + 2j, -4 - 2j)
 
 
-def check(folder, camera, people, *options):
+def check(folder, camera, people, *options, **robot):
     camera = {'topic': 'image', 'neighbours': ['person'], **camera}
     sizes = {'preprocess': {'size': '320x240'}, 'period_s': 0.2, 'deadline_s': 0.2}
     write_picture_ladder(folder, camera=camera, **sizes)
-    robots = [{'name': 'r1', 'start': [0, 0, 0], 'ladders': ['people.yaml']}]
+    robots = [{'name': 'r1', 'start': [0, 0, 0], 'ladders': ['people.yaml'], **robot}]
     team = {
         'team': 't',
         'world': 'w.yaml',
@@ -54,6 +54,14 @@ def test_check_states_the_speed_and_warns_of_a_creep(tmp_path, camera, people, r
     assert (view['reach_m'], view['speed']) == pytest.approx((reach_m, speed), abs=0.051)
     assert ('view_too_short' in {x['rule'] for x in report['findings']}) == (speed <= 0.15)
     assert done.exit_code == 0
+
+
+@pytest.mark.parametrize('robot', [{'sensors': ['points']}, {'lidar': True}])
+@pytest.mark.parametrize(('people', 'speed'), [({}, 0.6), ({'separation_m': 1.0}, 0.15)])
+def test_check_counts_a_lidar_except_for_a_separation(tmp_path, robot, people, speed):
+    done = check(tmp_path, {'mount': G1, 'visible_m': 1.0}, people, '--json', **robot)
+    (report,) = json.loads(done.stdout)['files']
+    assert report['views'][0]['speed'] == pytest.approx(speed)
 
 
 def test_check_draws_the_view_and_says_that_it_is_shorter_than_sight_m(tmp_path):

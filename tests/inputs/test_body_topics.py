@@ -3,6 +3,7 @@
 
 """The messages of a body's driver reach its senses."""
 
+import itertools
 import math
 from types import SimpleNamespace
 
@@ -111,6 +112,24 @@ def test_a_sensor_that_has_worked_is_required_by_the_next_process(tmp_path):
         robot.start(folder=tmp_path)
         assert robot.stops(0) and str(tmp_path) in robot.alerts['sensor_failed']
         robot.drivers['scan'] = lambda: laser_scan(math.inf)
+        assert robot.walks()
+
+
+def test_each_sensor_on_a_topic_is_required_by_the_next_process(tmp_path):
+    def clouds(*frames):
+        messages = [point_cloud() for _ in frames]
+        for message, frame in zip(messages, frames, strict=True):
+            message.header.frame_id = frame
+        robot.drivers['points'] = itertools.cycle(messages).__next__
+
+    options = {'folder': tmp_path, 'mount': '0, 0, 0.3, 0, 0, 0'}
+    with ros_robot(**options) as robot:
+        clouds('lidar', 'camera')
+        assert robot.walks()
+        robot.start(**options)
+        clouds('camera')
+        assert robot.stops(0) and "'lidar'" in robot.flaw
+        clouds('lidar', 'camera')
         assert robot.walks()
 
 

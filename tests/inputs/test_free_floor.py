@@ -165,6 +165,16 @@ def test_floor_that_is_too_near_stays_free_unless_something_enters(enters):
         assert metres <= CREEP_SPEED / 2 + 1e-6 if enters else metres == pytest.approx(0.25)
 
 
+def test_a_lidar_looks_over_a_tote_in_the_hands():
+    with lone_robot() as robot:
+        robot.drivers['is_holding'] = lambda: True
+        livox(rays=4000).fit(robot, things := [box(0.28, 0.95, 0.25, 0.4, above=0.7), box(5, 0.3)])
+        for _ in range(170):
+            robot.walked(0.1)
+            things[0] = box(robot.at.real + 0.28, 0.95, 0.25, 0.4, above=0.7)
+        assert 4.4 < robot.at.real < 4.65
+
+
 def test_a_camera_does_not_erase_what_only_the_lidar_sees():
     with lone_robot() as robot:
         livox(rays=6000).fit(robot, [GUTTER])

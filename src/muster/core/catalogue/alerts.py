@@ -300,7 +300,8 @@ MEMBER_ALERTS = {
         level='critical',
     ),
     'sensor_failed': AlertKind(
-        'A range sensor or a detector is silent, late or has no valid data, and the robot stands',
+        'A range sensor or a detector is silent, late, covered or has no valid data, and the '
+        'robot stands',
         'Check the sensor and its driver',
     ),
     'sensor_ignored': AlertKind(

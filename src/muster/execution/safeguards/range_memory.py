@@ -3,7 +3,7 @@
 
 """Remembers obstacles that leave a range sensor's field of view, and recognises a body's load.
 
-Time forgets nothing. A point goes when the sensor looks at its place again, or the body has left.
+Time forgets nothing. A point goes when a ray passes its place again, or the body has left.
 Points are arrays (n, 3) in the base frame.
 
 An obstacle that leaves the field of view is remembered until the sensor sees that place again, or

@@ -83,7 +83,8 @@ LOAD_REACH = Number(
 """[m] Distance from the base within which points can be the load. Too small: the load stops the
 body."""
 MAY_BE_EMPTY = Switch('points_may_be_empty', False, 'An empty cloud means free floor.')
-"""An empty cloud means free floor, and not a failed sensor."""
+"""Your filter leaves only obstacles in the cloud, so floor without a point is free, and an empty
+cloud is no failure. A covered sensor then goes unnoticed."""
 MAP_FRAME = Text('map_frame', 'map', 'The tf frame of the world file.')
 REQUIRED_SENSORS = Text('required_sensors', (), 'Range sensors that must work.')
 """The [range sensors](docs/reference/bodies.md#people-and-things) without which the robot does not
