@@ -69,13 +69,13 @@ class FreeFloor:
         """Take a reading from a pose. Its floor is free for `lasts_s`."""
         at, ahead = complex(pose.x, pose.y), cmath.rect(1.0, pose.yaw)
         self._follow(at, pose.level)
-        self._since, cells = now - lasts_s, (self._middle + _CELLS).ravel()
+        self._since, cells = now - lasts_s, np.asarray(self._middle + _CELLS, complex).ravel()
         beams = 1 + int(DROPOUT_RAD / abs(floor.step_rad))
         free_m = floor.free_m + BEHIND_M * floor.is_hit
         known = replace(floor, free_m=grey_closing(free_m, 1 + 2 * (beams // 2)))
         metres, near_m, far_m = known.along(cells)
         is_too_near = (metres < near_m) & (near_m < far_m)
-        if known.shows(at + ahead * WAY).any():
+        if known.shows(np.asarray(at + ahead * WAY, complex)).any():
             self._watched_at = now
             is_too_near |= (np.abs(cells - at) < FRONT_M) & (((cells - at) / ahead).real > 0.0)
         shown_at = self._shown_at.reshape(-1)
