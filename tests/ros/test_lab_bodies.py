@@ -188,10 +188,11 @@ def scan_of(metres):
 
 
 def cloud_of(metres):
-    """From a sensor that hangs upside down, 1.2 m high: the obstacle, the floor and a beam."""
-    floor = np.outer((0.5, min(metres, 3.0)), np.exp(1j * np.arange(-20, 21) * 0.05)).ravel()
-    floor = [(at.real, at.imag, 1.2, 0) for at in floor]
-    points = np.array([(metres, 0, 0.5, 0), *floor, (0.5, 0, -1.0, 0)], '<f4')
+    """From a sensor that hangs upside down, 1.2 m high: a wall, the floor and a beam."""
+    aside, down = (x.ravel() for x in np.meshgrid(np.r_[-1:1:0.03], np.r_[0.05:2:0.05]))
+    rays = np.column_stack((np.ones_like(aside), aside, down, np.zeros_like(aside)))
+    ends = rays * np.minimum(metres, 1.2 / down)[:, np.newaxis]
+    points = np.array([*ends, (0.5, 0, -1.0, 0)], '<f4')
     fields = [PointField(name=x, offset=4 * n, datatype=7, count=1) for n, x in enumerate('xyz')]
     shape = {'height': 1, 'width': len(points), 'point_step': 16, 'row_step': points.nbytes}
     message = PointCloud2(fields=fields, data=points.tobytes(), **shape)
