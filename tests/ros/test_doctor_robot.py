@@ -26,29 +26,35 @@ from muster.ros.base import qos
 pytestmark = pytest.mark.ros
 
 DRIVERS = """
-import math, time, rclpy
+import cmath, math, time, rclpy
 from geometry_msgs.msg import Twist, TwistStamped
 from nav_msgs.msg import Odometry
 from sensor_msgs.msg import BatteryState
 from std_msgs.msg import Float32
 from muster.ros.base import qos
 
-def driver(name, kind, timeout_s, period_s=0.04, frame='map', profile=qos.SENSORS, charge=40.0):
+def driver(name, kind, timeout_s, period_s=0.04, frame='map', profile=qos.SENSORS, charge=40.0,
+           side=1):
     odometry = Odometry()
     odometry.header.frame_id = frame
-    speed, until, moved_at = 0.0, 0.0, time.monotonic()
+    speed, rate, yaw, until, moved_at = 0j, 0.0, 0.0, 0.0, time.monotonic()
     def move():
-        nonlocal moved_at
+        nonlocal moved_at, yaw
         now = time.monotonic()
-        odometry.pose.pose.position.x += speed * max(min(now, until) - moved_at, 0.0)
+        seconds, pose = max(min(now, until) - moved_at, 0.0), odometry.pose.pose
+        step, yaw = speed * cmath.rect(seconds, yaw), yaw + rate * seconds
+        pose.position.x += step.real
+        pose.position.y += side * step.imag
+        pose.orientation.z, pose.orientation.w = math.sin(side * yaw / 2), math.cos(yaw / 2)
         moved_at = now
     def obey(message):
-        nonlocal speed, until
+        nonlocal speed, rate, until
         move()
-        speed, until = getattr(message, 'twist', message).linear.x, moved_at + timeout_s
+        told, until = getattr(message, 'twist', message), moved_at + timeout_s
+        speed, rate = complex(told.linear.x, told.linear.y), told.angular.z
     def tell():
         move()
-        odometry.twist.twist.linear.x = speed if moved_at < until else 0.0
+        odometry.twist.twist.linear.x = speed.real if moved_at < until else 0.0
         poses.publish(odometry)
         battery.publish(BatteryState(percentage=charge))
     node.create_subscription(kind, f'/{name}/cmd_vel', obey, profile)
@@ -61,6 +67,7 @@ node = rclpy.create_node('driver')
 driver('r1', TwistStamped, 0.3)
 driver('late', Twist, 0.9)
 driver('runaway', Twist, math.inf)
+driver('mirrored', Twist, 0.3, side=-1)
 driver('bad', Twist, 0.3, period_s=0.5, frame='odom', profile=qos.STATE, charge=math.nan)
 node.create_publisher(Float32, '/bad/is_fallen', 1)
 rclpy.spin(node)
@@ -143,8 +150,10 @@ def test_the_stop_test_tells_a_body_that_stops_from_one_that_does_not(
     team_file.write_text(team_file.read_text().replace('wifi}', 'wifi, lease_grace_s: 1.2}'))
     failed, passed = doctor('r1', '--stop-test', '--team', str(team_file))
     assert not failed
-    assert 'stop' in passed
+    assert {'directions', 'stop'} <= passed
     assert drivers.odometry('r1').pose.pose.position.x > 0.25
+    failed, _ = doctor('mirrored', '--stop-test')
+    assert set(failed) == {'directions', 'stop'}
     failed, _ = doctor('late', '--stop-test')
     assert set(failed) == {'stop'}
     failed, _ = doctor('runaway', '--stop-test')

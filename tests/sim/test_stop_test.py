@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -43,6 +44,8 @@ class Robot:
             self.world.step()
             message, pose = Odometry(), self.world.pose(0)
             message.pose.pose.position.x, message.pose.pose.position.y = pose.x, pose.y
+            q = message.pose.pose.orientation
+            q.z, q.w = math.sin(pose.yaw / 2), math.cos(pose.yaw / 2)
             self.odometry.append((self.world.time_s, message))
 
     def send(self, velocity: Twist2D, frame: str) -> None:
@@ -69,7 +72,8 @@ def test_a_biped_passes_if_its_command_expires_within_the_grace_time(
     monkeypatch.setattr(robot_stop, 'VelocityOutput', lambda *_: robot)
     monkeypatch.setattr(robot_stop, '_require_control', lambda _: None)
     robot.sleep(1.0)
-    finding = robot_stop.check_stop(robot, [], Coordination().lease_grace_s)
+    directions, finding = robot_stop.check_motion(robot, [], Coordination().lease_grace_s)
+    assert directions.is_well, directions.detail
     assert 'stood' in finding.detail
     assert finding.is_well == passes, finding.detail
 

@@ -43,6 +43,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'motion': team_file.Motion,
     'body': team_file.BodyBounds,
     'camera': team_file.SimulatedCamera,
+    'odometry_mount': team_file.OdometryMount,
     'witnesses': team_file.MemberEntry,
     'stations': StationEntry,
     'coordination': team_file.Coordination,

@@ -1,7 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Walks a body a short way, stops commanding it, and measures by odometry when it stands.
+"""Tries each direction of a body. Then walks it a short way, stops commanding it, and measures by
+odometry when it stands.
 
 A killed robot process sends no zero velocity, so neither does this check until it has measured.
 
@@ -19,11 +20,14 @@ includes the delay of the odometry, and a faster body needs longer to brake, so 
 
 from __future__ import annotations
 
+import cmath
 import math
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import accumulate, pairwise
+
+from nav_msgs.msg import Odometry
 
 from muster.core.types import MusterError, Pose2D
 from muster.doctor.findings import Finding
@@ -49,7 +53,20 @@ RECOIL_M = 0.1
 PERIOD_S = 0.05
 ZEROS = 10
 """Sent at the end; a best-effort driver may lose some."""
-REQUIRED = ('odometry', 'rate', 'commands')
+REQUIRED = ('odometry', 'rate', 'commands', 'directions')
+FREE_FLOOR = '2 m of free floor ahead, and 1 m behind and to each side'
+TURN_RATE = 0.5
+DIRECTIONS = {
+    'forward': Twist2D(SPEED, 0.0, 0.0),
+    'backward': Twist2D(-SPEED, 0.0, 0.0),
+    'left': Twist2D(0.0, SPEED, 0.0),
+    'right': Twist2D(0.0, -SPEED, 0.0),
+    'a left turn': Twist2D(0.0, 0.0, TURN_RATE),
+    'a right turn': Twist2D(0.0, 0.0, -TURN_RATE),
+}
+"""Each is undone by the next."""
+TRY_S, LONGEST_TRY_S = 0.8, 3.0
+"""[s] of commands whose motion ends a try, and after which it ends anyway."""
 
 Track = list[tuple[float, float]]
 """Times [s], and the distance along the initial heading [m]."""
@@ -68,16 +85,92 @@ class _UnmeasuredError(MusterError):
     """The cause and the remedy, of a check that must not start or cannot go on."""
 
 
+def check_motion(robot: RobotTopics, findings: Sequence[Finding], grace_s: float) -> list[Finding]:
+    """Moves the body in each direction, and tests its stop unless it goes the wrong way."""
+    try:
+        _require_findings(findings)
+        _require_control(robot)
+        directions = _try_directions(robot)
+    except _UnmeasuredError as error:
+        return [_unmeasured(error)]
+    return [directions, check_stop(robot, [*findings, directions], grace_s)]
+
+
 def check_stop(robot: RobotTopics, findings: Sequence[Finding], grace_s: float) -> Finding:
     """Moves the body, unless `findings` or other senders of velocities make that unsafe."""
     try:
-        if failed := [one.name for one in findings if one.name in REQUIRED and not one.is_well]:
-            raise _UnmeasuredError(f'it needs {" and ".join(failed)}', 'fix those findings first')
+        _require_findings(findings)
         _require_control(robot)
         return _judge(robot, grace_s)
     except _UnmeasuredError as error:
-        cause, remedy = error.args
-        return Finding(NAME, False, f'not measured: {cause}', remedy)
+        return _unmeasured(error)
+
+
+def _unmeasured(error: _UnmeasuredError) -> Finding:
+    cause, remedy = error.args
+    return Finding(NAME, False, f'not measured: {cause}', remedy)
+
+
+def _require_findings(findings: Sequence[Finding]) -> None:
+    if failed := [one.name for one in findings if one.name in REQUIRED and not one.is_well]:
+        raise _UnmeasuredError(f'it needs {" and ".join(failed)}', 'fix those findings first')
+
+
+def _try_directions(robot: RobotTopics) -> Finding:
+    """Ends at the first direction that the body does not follow."""
+    for name, command in DIRECTIONS.items():
+        shares = _try(robot, command)
+        found = max(shares, key=shares.__getitem__)
+        if shares[found] < 0.5:
+            remedy = (
+                'put it in walking mode, release its emergency stop, clear its way, and check '
+                'that its driver passes on vx, vy and the turn rate'
+            )
+            return Finding('directions', False, f'told {name}, the body did not move', remedy)
+        if found != name:
+            remedy = (
+                'if the body truly did that, correct the signs and axes in its driver; if not, '
+                "state how the odometry's frames are mounted, in tf or in odometry_mount"
+            )
+            return Finding('directions', False, f'told {name}, its odometry shows {found}', remedy)
+    return Finding('directions', True, f'the body follows {", ".join(DIRECTIONS)}')
+
+
+def _try(robot: RobotTopics, command: Twist2D) -> dict[str, float]:
+    """Return the motion in each direction, as a share of `TRY_S` of its command."""
+    start, frame = (
+        _pose(robot.odometry[-1][1]),
+        robot.odometry[-1][1].child_frame_id or 'base_link',
+    )
+
+    def shares() -> dict[str, float]:
+        end = _pose(robot.odometry[-1][1])
+        walk = complex(end.x - start.x, end.y - start.y) * cmath.rect(1.0, -start.yaw) / SPEED**2
+        turn = math.remainder(end.yaw - start.yaw, math.tau) / TURN_RATE**2
+        return {
+            name: (walk.real * one.vx + walk.imag * one.vy + turn * one.wz) / TRY_S
+            for name, one in DIRECTIONS.items()
+        }
+
+    output = VelocityOutput(robot.session.node, robot.command_topic)
+    try:
+        until = time.monotonic() + LONGEST_TRY_S
+        while max(shares().values()) < 1.0 and time.monotonic() < until:
+            output.send(command, frame)
+            robot.session.spin(PERIOD_S)
+            _require_control(robot)
+        return shares()
+    finally:
+        for _ in range(2 * ZEROS):  # The next try starts from rest.
+            output.send(Twist2D(), frame)
+            robot.session.spin(PERIOD_S)
+        output.destroy()
+
+
+def _pose(message: Odometry) -> Pose2D:
+    if (pose := pose_from_msg(message.pose.pose)) is None:
+        raise _UnmeasuredError('the pose was not finite', "fix the driver's odometry")
+    return pose
 
 
 def _judge(robot: RobotTopics, grace_s: float) -> Finding:
@@ -156,11 +249,7 @@ def _walk(robot: RobotTopics, grace_s: float, zero_after_s: float | None = None)
 
 
 def _track(robot: RobotTopics, first: int) -> Track:
-    poses: list[tuple[float, Pose2D]] = []
-    for at, message in robot.odometry[first:]:
-        if (pose := pose_from_msg(message.pose.pose)) is None:
-            raise _UnmeasuredError('the pose was not finite', "fix the driver's odometry")
-        poses.append((at, pose))
+    poses = [(at, _pose(message)) for at, message in robot.odometry[first:]]
     origin = poses[0][1]
     cos, sin = math.cos(origin.yaw), math.sin(origin.yaw)
     return [(at, (one.x - origin.x) * cos + (one.y - origin.y) * sin) for at, one in poses]

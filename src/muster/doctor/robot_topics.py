@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from itertools import pairwise
 from typing import Any
@@ -20,11 +20,14 @@ from std_msgs.msg import Bool
 
 from muster.client.ros.ros_session import RosSession
 from muster.doctor.findings import Finding
+from muster.doctor.robot_sight import RobotSight
 from muster.execution.senses.battery import SILENCE_S, BatteryGauge
 from muster.ros.base import names, qos
+from muster.ros.skills.body_frame import DISCOVERY_S, HISTORY_S, BodyFrame
 from muster.ros.skills.localisation import Localisation, pose_from_msg
-from muster.ros.skills.transform_tree import TransformError
+from muster.ros.skills.transform_tree import Matrix, TransformError, from_angles
 from muster.ros.skills.velocity_output import find_receivers, other_commanders
+from muster.runtime.files.team_file import RobotEntry
 
 TYPES = {
     names.ODOMETRY: 'nav_msgs/msg/Odometry',
@@ -60,21 +63,39 @@ class RobotTopics:
     Parameters
     ----------
     has_global_tf : the robot's `tf` and `tf_static` are remapped to the global topics.
+    entry : the robot in the team file.
+    mounts : by topic, those of its range sensors that its parameters state.
     """
 
     def __init__(
-        self, session: RosSession, robot: str, map_frame: str, *, has_global_tf: bool
+        self,
+        session: RosSession,
+        robot: str,
+        map_frame: str,
+        *,
+        has_global_tf: bool,
+        entry: RobotEntry | None = None,
+        mounts: Mapping[str, Matrix | None] | None = None,
     ) -> None:
         self.session = session
         self.namespace = names.of_team(session.node, f'/{robot}')
         self.command_topic = f'{self.namespace}/{names.COMMAND}'
         self.odometry: list[tuple[float, Odometry]] = []
-        """Every message, with its arrival on the monotonic clock."""
+        """Every message, with its arrival on the monotonic clock. It is that of the floor frame
+        once that is known."""
         self.is_fallen = False
         self._node = session.node
         self._tf_namespace = '' if has_global_tf else self.namespace
-        self._localisation = Localisation(self._node, self.namespace, time.monotonic, map_frame)
+        self._localisation = Localisation(
+            self._node, self.namespace, time.monotonic, map_frame, history_s=HISTORY_S
+        )
         self._localisation.follow(self._tf_namespace)
+        self._body = BodyFrame(self._localisation, time.monotonic)
+        if entry is not None and entry.odometry_mount is not None:
+            self._body.odometry_mount = from_angles(**entry.odometry_mount.model_dump())
+        self._required = entry.sensors if entry is not None else ()
+        self._sight = RobotSight(self._node, self.namespace, self._body, mounts or {})
+        self._is_settled, self._body_problem = True, ''
         self._battery: BatteryState | None = None
         self._gauge = BatteryGauge()
         sources: tuple[tuple[Any, str, Any], ...] = (
@@ -93,10 +114,11 @@ class RobotTopics:
         self.session.spin_until(self._is_found, timeout_s)
         start = time.monotonic()
         self.session.spin(listen_s)
+        self.session.spin_until(lambda: self._is_settled, DISCOVERY_S)
         findings = [self._odometry(), self._commands(), self._types(), self._charge()]
         if self.odometry:
             findings[1:1] = [self._rate(start, time.monotonic()), self._frames()]
-        return findings
+        return [*findings, *self._sight.examine(self._required)]
 
     def _is_found(self) -> bool:
         return bool(self.odometry and self._node.count_subscribers(self.command_topic))
@@ -109,6 +131,11 @@ class RobotTopics:
         return list(self._node.get_publishers_info_by_topic(self._topic(name)))
 
     def _on_odometry(self, message: Odometry) -> None:
+        try:
+            placed, self._body_problem = self._body.hear(message), ''
+            message, self._is_settled = placed or message, placed is not None
+        except TransformError as error:
+            self._body_problem = str(error)
         self.odometry.append((time.monotonic(), message))
         with suppress(TransformError):  # subscribes to the tf topics that this frame needs
             self._localisation.in_map(message.pose.pose, message.header.frame_id)
@@ -166,9 +193,12 @@ class RobotTopics:
 
     def _frames(self) -> Finding:
         message, target = self.odometry[-1][1], self._localisation.map_frame
-        frame = message.header.frame_id
+        frame = self._body.parent
+        if self._body_problem:
+            cause, _, remedy = self._body_problem.rpartition(': ')
+            return Finding('frames', False, cause, remedy)
         try:
-            pose = self._localisation.in_map(message.pose.pose, frame)
+            pose = self._localisation.in_map(message.pose.pose, message.header.frame_id)
         except TransformError as error:
             if self._is_located:
                 detail = f'odometry in {frame!r} counts from where an operator located the robot'

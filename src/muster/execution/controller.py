@@ -30,6 +30,7 @@ from muster.execution.execution import Execution, Limits
 from muster.execution.executor import Output, SkillExecutor
 from muster.execution.level_change import LevelChange
 from muster.execution.motion_alerts import MotionAlerts
+from muster.execution.pilot import STANDING
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import SkillStep
 from muster.execution.values import replace
@@ -151,6 +152,8 @@ class BodyController:
         executor.freeze_hands(bool(self.frozen_by))
         executor.pose_check.is_lost = bool(senses.lost)
         output = self._hold_still(executor.step(view, now, site_now))
+        if self._motion.is_contrary:
+            output = replace(output, step=replace(output.step, command=STANDING))
         step, attempt = output.step, output.execution
         if executor.world is not self._world:
             self._world = executor.world

@@ -10,6 +10,7 @@ import math
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.core.types import Pose2D, RobotId, separation
+from muster.execution.motion_direction import DirectionCheck
 from muster.execution.motion_monitor import MotionMonitor
 from muster.execution.pilot import STANDING
 from muster.execution.senses.senses import Senses
@@ -29,7 +30,7 @@ class MotionAlerts:
 
     def __init__(self, robot: RobotId, senses: Senses) -> None:
         self._robot, self._senses = robot, senses
-        self._monitor = MotionMonitor()
+        self._monitor, self._direction = MotionMonitor(), DirectionCheck()
         self._problem_since = math.inf
         self._told_problem = ''
         self._rest: Pose2D | None = None
@@ -40,7 +41,12 @@ class MotionAlerts:
     def flaw(self) -> str:
         """Why the robot can take no work; empty if it can. Any thread."""
         stall = self._monitor.problem if self._monitor.is_stalled else ''
-        return self._senses.output_problem or stall
+        return self._senses.output_problem or self._direction.problem or stall
+
+    @property
+    def is_contrary(self) -> bool:
+        """The body has moved against its commands, and must get none until `retry`."""
+        return bool(self._direction.problem)
 
     @property
     def test_turn(self) -> float:
@@ -48,8 +54,9 @@ class MotionAlerts:
         return self._monitor.test_turn
 
     def retry(self) -> None:
-        """Give a body that did not move another try."""
+        """Give a body that did not move as told another try."""
         self._monitor.retry()
+        self._direction = DirectionCheck()
 
     def commanded(self, step: SkillStep, timeout_s: float, now: float) -> list[Warn]:
         """Compare one period's command with the odometry. `now` is steady time."""
@@ -58,15 +65,22 @@ class MotionAlerts:
         if odometry.was_heard:
             can_follow = is_sensed and senses.posture.is_upright and not senses.output_problem
             expected = step.command if can_follow else STANDING
-            is_bound = step.load is not None
-            self._monitor.update(expected, odometry.pose, senses.setup.time(), timeout_s, is_bound)
+            is_bound, time = step.load is not None, senses.setup.time()
+            self._monitor.update(expected, odometry.pose, time, timeout_s, is_bound)
+            # The partner at a shared load may drag the body.
+            self._direction.update(STANDING if is_bound else expected, odometry.pose, time)
         # A body that is absent altogether shows as one without odometry.
         unheard = senses.output_problem if is_sensed else ''
-        return self._tell(odometry.problem or unheard or self._monitor.problem, now)
+        motion = self._direction.problem or self._monitor.problem
+        return self._tell(odometry.problem or unheard or motion, now)
 
     def _tell(self, problem: str, now: float) -> list[Warn]:
         self._problem_since = min(self._problem_since, now) if problem else math.inf
-        is_due = self._monitor.is_stalled or now - self._problem_since > ALERT_AFTER_S
+        is_due = (
+            self._monitor.is_stalled
+            or self.is_contrary
+            or now - self._problem_since > ALERT_AFTER_S
+        )
         if problem == self._told_problem or (problem and not is_due):
             return []
         self._told_problem = problem

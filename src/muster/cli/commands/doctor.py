@@ -9,6 +9,7 @@ import os
 import re
 import subprocess
 import sys
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -31,8 +32,9 @@ if TYPE_CHECKING:
 @click.option(
     '--stop-test',
     is_flag=True,
-    help='With --robot: WALK THE BODY forward, end the commands, and measure when it stands. '
-    'It needs 2 m of free floor, and its muster_robot must not run.',
+    help='With --robot: WALK THE BODY in each direction, then end the commands, and measure when '
+    'it stands. It needs 2 m of free floor ahead and 1 m all round, and its muster_robot must not '
+    'run.',
 )
 @click.option(
     '--person-at',
@@ -73,6 +75,12 @@ if TYPE_CHECKING:
     'MUSTER_TEAM.',
 )
 @click.option('--map-frame', default='map', help='With --robot: its parameter map_frame.')
+@click.option(
+    '--parameters',
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    metavar='FILE',
+    help='With --robot: its ROS parameter file, for scan_mount and points_mount.',
+)
 @click.option('--global-tf', is_flag=True, help='With --robot: its tf is remapped to /tf.')
 @click.option(
     '--listen',
@@ -99,8 +107,9 @@ def doctor(
     Each failed check says what is wrong and how to fix it. The exit status is 1 if any check
     fails. With --fix, the command offers to run each remedy that it can, and then checks again.
 
-    With --robot, it checks the topics, types, QoS, frames and rates of that robot's drivers. The
-    robot does not move unless you pass --stop-test.
+    With --robot, it checks the topics, types, QoS, frames and rates of that robot's drivers. It
+    finds the floor in each range sensor, and draws what that sees. The robot does not move unless
+    you pass --stop-test.
 
     \b
     Examples:
@@ -242,6 +251,7 @@ def _examine_robot(
     listen: float | None,
     timeout: float,
     person_at: float | None = None,
+    parameters: Path | None = None,
 ) -> list[Finding]:
     if not re.fullmatch(r'[A-Za-z][A-Za-z0-9_]*', robot):
         raise click.UsageError(f'--robot takes a name such as g1_1, not {robot!r}')
@@ -250,7 +260,8 @@ def _examine_robot(
     if person_at is not None and stop_test:
         raise click.UsageError('--stop-test would walk towards the person: leave it out')
     from muster.doctor.robot_camera import examine_camera
-    from muster.doctor.robot_stop import SPEED, check_stop
+    from muster.doctor.robot_sight import read_mounts
+    from muster.doctor.robot_stop import FREE_FLOOR, SPEED, check_motion
     from muster.doctor.robot_topics import RobotTopics
     from muster.runtime.files.team_file import Coordination
 
@@ -258,14 +269,22 @@ def _examine_robot(
     if described is not None and described.is_witness(robot):
         raise click.UsageError(f'{robot} is a witness, and has no drivers: leave out --robot')
     coordination = described.coordination if described is not None else Coordination()
+    entry = next((x for x in described.robots if x.name == robot), None) if described else None
+    mounts = read_mounts(parameters, robot) if parameters is not None else {}
+    if stop_test:
+        echo(f'stop test: {robot} needs {FREE_FLOOR}; Ctrl-C ends the test', err=True)
     with _session(team) as session:
         if person_at is not None:
             echo(f'listening to the camera ladders of {robot} ...', err=True)
             return examine_camera(session, robot, person_at, timeout, listen or 4.0)
-        topics = RobotTopics(session, robot, map_frame, has_global_tf=global_tf)
+        topics = RobotTopics(
+            session, robot, map_frame, has_global_tf=global_tf, entry=entry, mounts=mounts
+        )
         echo(f'listening to {topics.namespace} ...', err=True)
         findings = topics.examine(timeout, listen or 4.0)
         if stop_test:
-            echo(f'stop test: {robot} may now walk forward at {SPEED:g} m/s ...', err=True)
-            findings.append(check_stop(topics, findings, coordination.lease_grace_s))
+            echo(
+                f'stop test: {robot} may now walk in each direction at {SPEED:g} m/s ...', err=True
+            )
+            findings += check_motion(topics, findings, coordination.lease_grace_s)
     return findings

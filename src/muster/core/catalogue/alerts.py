@@ -191,8 +191,8 @@ MEMBER_ALERTS = {
         'place](docs/reference/bodies.md#keeping-its-place)',
     ),
     'driver_fault': AlertKind(
-        "No driver hears the robot's commands, its body does not follow them, or its odometry "
-        'has no transform to the map',
+        "No driver hears the robot's commands, its body ignores them or moves against them, or "
+        'its odometry has no transform to the map',
         'Do as the alert says; see '
         '[drivers](docs/reference/deploying.md#what-muster-expects-of-drivers)',
     ),

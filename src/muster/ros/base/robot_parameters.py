@@ -70,13 +70,13 @@ CLEARANCE = Number(
 """[m] Gap between the body and an [obstacle](docs/reference/bodies.md#people-and-things) that
 stops it. Too large: it cannot reach places near walls."""
 LOWEST = Number(
-    'obstacle_min_height_m', 0.15, -3.0, 3.0, '[m] above the base frame; lower points are floor.'
+    'obstacle_min_height_m', 0.15, -3.0, 3.0, '[m] above the floor; lower points are floor.'
 )
-"""[m] Height above the base frame below which points of a cloud are floor."""
+"""[m] Height above the floor below which points of a cloud are floor."""
 HIGHEST = Number(
-    'obstacle_max_height_m', 1.8, -3.0, 5.0, '[m] above the base frame; the body passes below.'
+    'obstacle_max_height_m', 1.8, -3.0, 5.0, '[m] above the floor; the body passes below.'
 )
-"""[m] Height above the base frame from which the body passes below a point."""
+"""[m] Height above the floor from which the body passes below a point."""
 LOAD_REACH = Number(
     'load_reach_m', 0.7, 0.0, 3.0, '[m] around the base within which points can be its load.'
 )
@@ -93,9 +93,10 @@ MOUNTS = {
     name: Text(f'{name}_mount', '', 'Its x, y, z, roll, pitch and yaw.')
     for name in (names.SCAN, names.POINTS)
 }
-"""The sensor's x, y, z, roll, pitch and yaw in the base frame, if tf does not have them."""
+"""The sensor's x, y, z, roll, pitch and yaw in the [floor
+frame](docs/reference/bodies.md#frames) of the standing body, in place of tf."""
 OWN_PARTS = Text('own_parts', (), 'Boxes whose points are the body.')
-"""Boxes in the base frame whose points are the robot's own body: lowest x, y and z, then
+"""Boxes in the floor frame whose points are the robot's own body: lowest x, y and z, then
 highest."""
 CAMERA_TOPIC = Text('camera_topic', 'camera/image_raw', 'The picture for a person who helps.')
 """The `Image` or `CompressedImage` that a person who

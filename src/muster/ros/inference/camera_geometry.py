@@ -36,7 +36,8 @@ from muster.models.vision.settings import CameraSource, PreprocessEntry
 from muster.ros.base import names, qos
 from muster.ros.base.stamps import node_time, seconds
 from muster.ros.inference.camera_input import Frame, stamp_of
-from muster.ros.skills.localisation import Localisation, pose_from_msg
+from muster.ros.skills.body_frame import BodyFrame
+from muster.ros.skills.localisation import FLOOR_FRAME, Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import (
     LATE_S,
     Matrix,
@@ -66,6 +67,7 @@ class CameraGeometry:
         self._node, self._camera, self._time = node, camera, time
         self._reader = CameraReader(ladder, camera)
         self._localisation = Localisation(node, node.get_namespace(), time, history_s=HISTORY_S)
+        self._body = BodyFrame(self._localisation, time)
         if camera.mount is None:
             self._localisation.follow(node.get_namespace().rstrip('/'))
         self._odometry: deque[tuple[float, bytes]] = deque(maxlen=round(HISTORY_S / ODOMETRY_S))
@@ -174,15 +176,25 @@ class CameraGeometry:
         camera, optical = self._camera, frame_name(frame.header.frame_id)
         if camera.mount is not None:
             return mounted(camera.mount), 0.0
+        is_on_body = camera.base_frame == FLOOR_FRAME and self._body.carries(optical)
+        base = self._body.child if is_on_body else camera.base_frame
         try:
-            to_base, tilt = self._between(optical, camera.base_frame, frame), 0.0
+            to_base, tilt = self._between(optical, base, frame), 0.0
         except PendingTransformError:
             raise
         except TransformError as error:
-            tilt = self._localisation.change_between(optical, camera.base_frame)
+            tilt = self._localisation.change_between(optical, base)
             if tilt > SWAY:
                 raise ConfigurationError(f'{error}, or give the camera a `mount`') from None
-            to_base = self._localisation.between(optical, camera.base_frame)
+            to_base = self._localisation.between(optical, base)
+        if is_on_body:
+            stamp_s = seconds(frame.header.stamp)
+            if frame.has_other_clock:
+                stamp_s = self.body_time() - (self._time() - frame.taken_at)
+            try:
+                to_base = self._body.mount_of(optical, stamp_s, to_child=to_base)
+            except TransformError as error:
+                raise ConfigurationError(f'{error}, or give the camera a `mount`') from None
         check_optical(to_base, optical, camera.base_frame)
         return to_base, tilt
 
@@ -230,6 +242,9 @@ class CameraGeometry:
         now = self._time()
         if not self._odometry or abs(now - self._odometry[-1][0]) >= ODOMETRY_S:
             self._odometry.append((now, data))
+            if self._camera.mount is None:
+                with contextlib.suppress(TransformError):  # The next picture reports it.
+                    self._body.hear(deserialize_message(data, Odometry))
 
     def _pose_at(self, taken_at: float) -> Pose2D | None:
         """The robot's pose then, which stays put while its odometry says that it stands."""

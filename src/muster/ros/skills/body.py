@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Collection
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -14,7 +15,7 @@ from typing import Any
 from muster_msgs.msg import BodyLimits
 from nav_msgs.msg import Odometry
 from rclpy.lifecycle import LifecycleNode
-from sensor_msgs.msg import BatteryState, Temperature
+from sensor_msgs.msg import BatteryState, PointCloud2, Temperature
 from std_msgs.msg import Bool, String
 
 from muster.core.types import Pose2D
@@ -23,13 +24,19 @@ from muster.execution.senses.senses import Senses
 from muster.execution.skills import Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.polling import deliver_newest
 from muster.ros.base.stamps import node_time, seconds
 from muster.ros.base.steady import steady_now
 from muster.ros.base.work_time import WorkTime
+from muster.ros.skills.body_frame import HISTORY_S, BodyFrame
 from muster.ros.skills.detections import DetectorTopics
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
 from muster.ros.skills.locator import LocatorTopics
-from muster.ros.skills.transform_tree import Matrix, frame_name
+from muster.ros.skills.range_messages import read_cloud
+from muster.ros.skills.transform_tree import Matrix, TransformError, frame_name
+
+LOOK_S = 1.0
+"""[s] between two clouds of a sensor that are searched for the floor."""
 
 
 class Body(Senses):
@@ -67,8 +74,15 @@ class Body(Senses):
         is_simulated = bool(node.get_parameter('use_sim_time').value)
         self.time = partial(node_time, node) if is_simulated else steady_now
         self.localisation = Localisation(
-            node, node.get_namespace(), self.time, map_frame, transform_timeout_s, fuse.guard
+            node,
+            node.get_namespace(),
+            self.time,
+            map_frame,
+            transform_timeout_s,
+            fuse.guard,
+            HISTORY_S,
         )
+        self.frame = BodyFrame(self.localisation, self.time, self.localisation.state_floor)
         setup = Setup(
             self.time,
             WorkTime(node).now,
@@ -77,10 +91,9 @@ class Body(Senses):
             node.resolve_topic_name,
             self._has_source,
         )
-        topics = partial(DetectorTopics, node, self.localisation, levels, fuse.guard)
+        topics = partial(DetectorTopics, node, self.localisation, self.frame, levels, fuse.guard)
         super().__init__(setup, level, levels, topics)
         self.locator = LocatorTopics(node, self.localisation, self.time, fuse.guard, fix_file)
-        self.base_frame = 'base_link'
         self.battery_temperature = math.nan
         """[C]; nan where nobody tells."""
         self.computer_temperature = math.nan
@@ -89,6 +102,7 @@ class Body(Senses):
         self._sources: set[str] = set()
         """The detectors' topics that have ever had a publisher."""
         self._node = node
+        self._looked_at: dict[str, float] = {}
         sources: tuple[tuple[type, str, Callable[[Any], None]], ...] = (
             (Odometry, names.ODOMETRY, self._on_odometry),
             (BatteryState, names.BATTERY, self._on_battery),
@@ -104,6 +118,9 @@ class Body(Senses):
             for kind, topic, callback in sources
         ]
         self.odometry_subscription = self._subscriptions[0]
+        node.create_subscription(
+            PointCloud2, names.POINTS, fuse.guard(self._on_cloud), qos.SENSORS
+        )
 
     def _has_source(self, topic: str) -> bool:
         """A driver may publish only while it detects something, so a silent one counts too."""
@@ -130,24 +147,36 @@ class Body(Senses):
         """It neither lies nor sits."""
         return self.posture.is_upright
 
+    @property
+    def base_frame(self) -> str:
+        """The frame that velocity commands name."""
+        return self.frame.command_frame
+
     def mount_of(self, frame: str, stamp_s: float, stated: Matrix | None = None) -> Matrix:
-        """The transform from a sensor's frame to the upright frame on the floor under the body,
-        at the stamp of a reading. `stated` is the mount that a parameter gives.
+        """See `BodyFrame.mount_of`."""
+        if stamp_s > self.frame.newest_s:  # The pose of that moment may be waiting.
+            deliver_newest(self.odometry_subscription)
+        return self.frame.mount_of(frame, stamp_s, stated)
 
-        Raises
-        ------
-        TransformError
-            with the cause and the remedy, if it is not known.
-        """
-        return self.localisation.between(frame, self.base_frame) if stated is None else stated
+    def _on_cloud(self, message: PointCloud2) -> None:
+        frame, now = frame_name(message.header.frame_id), self.time()
+        is_due = now - self._looked_at.get(frame, -math.inf) >= LOOK_S
+        if is_due and frame in self.frame.mounts and self.is_localised and self.is_upright:
+            self._looked_at[frame] = now
+            with suppress(TransformError, ValueError):  # The range sensors report those.
+                self.frame.look(frame, seconds(message.header.stamp), read_cloud(message, True))
 
-    def _on_odometry(self, message: Odometry) -> None:
-        self.base_frame = message.child_frame_id or self.base_frame
-        twist = message.twist.twist
-        velocity = Twist2D(twist.linear.x, twist.linear.y, twist.angular.z)
-        self.hear_odometry(velocity, seconds(message.header.stamp), *self.locator.read(message))
-        if not self.odometry.problem:
-            self.detections.base_frame = frame_name(message.child_frame_id)
+    def _on_odometry(self, given: Odometry) -> None:
+        try:
+            message = self.frame.hear(given)
+        except TransformError as error:
+            self.odometry.problem = f'its odometry cannot be placed on its body: {error}'
+            return
+        if message is not None:
+            twist = message.twist.twist
+            velocity = Twist2D(twist.linear.x, twist.linear.y, twist.angular.z)
+            stamp_s = seconds(message.header.stamp)
+            self.hear_odometry(velocity, stamp_s, *self.locator.read(message))
 
     def _on_battery(self, message: BatteryState) -> None:
         self.battery.read(message, self.time(), self._battery_scale())

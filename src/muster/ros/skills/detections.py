@@ -11,7 +11,7 @@ driver's, in any frame.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 from typing import Any
 
@@ -31,8 +31,9 @@ from muster.execution.skills import HELD
 from muster.ros.base import names, qos
 from muster.ros.base.people_readings import is_copy, reading_from_msg
 from muster.ros.base.stamps import node_time, seconds, with_send_time, with_sender
+from muster.ros.skills.body_frame import BodyFrame
 from muster.ros.skills.localisation import FLOOR_FRAME, Localisation, pose_from_msg
-from muster.ros.skills.transform_tree import TransformError, frame_name
+from muster.ros.skills.transform_tree import TransformError, flattened, frame_name
 
 
 class DetectorTopics(Detections):
@@ -42,15 +43,14 @@ class DetectorTopics(Detections):
         self,
         node: Node,
         localisation: Localisation,
+        frame: BodyFrame,
         levels: Collection[str],
         guard: Callable[[Any], Any],
         setup: Setup,
         odometry: OdometryTrack,
     ) -> None:
         super().__init__(setup, odometry)
-        self.base_frame = ''
-        """The child frame of the odometry."""
-        self._node, self._localisation = node, localisation
+        self._node, self._localisation, self._frame = node, localisation, frame
         self._levels, self._guard = levels, guard
         self._looking: Subscription | None = None
         self._sightings: Publisher | None = None
@@ -96,22 +96,33 @@ class DetectorTopics(Detections):
         is_like_camera = topic == names.NEIGHBOURS and frame == FLOOR_FRAME
         if is_like_camera and self.has_camera and is_copy(message):
             return
-        is_of_body = bool(frame) and frame in (FLOOR_FRAME, self.base_frame)
+        is_of_body = frame == FLOOR_FRAME or self._frame.carries(frame)
         is_relative = is_of_body and self._odometry.was_heard
-        place = pose_from_msg if is_relative else partial(self._in_map, frame)
-        poses = [pose for pose in map(place, given) if pose is not None]
+        stamp_s = seconds(message.header.stamp)
+        found = (
+            self._on_floor(frame, stamp_s, given) if is_relative else self._in_map(frame, given)
+        )
+        poses = [pose for pose in found if pose is not None]
         if len(poses) < len(given):
             self.hear_invalid(topic, poses, is_relative)
             return
         content = [(one.position.x, one.position.y, one.orientation.z) for one in given]
-        stamp_s = seconds(message.header.stamp)
         self.hear_bodies(topic, poses, stamp_s, sent_s, is_relative, content, sender)
 
-    def _in_map(self, frame: str, pose: Any) -> Pose2D | None:
+    def _on_floor(self, frame: str, stamp_s: float, poses: Sequence[Any]) -> list[Pose2D | None]:
+        if frame == FLOOR_FRAME or not poses:
+            return list(map(pose_from_msg, poses))
         try:
-            return self._localisation.in_map(pose, frame)
+            mount = self._frame.place(frame, stamp_s)
         except TransformError:
-            return None
+            return []
+        return [pose_from_msg(one) and flattened(mount, one) for one in poses]
+
+    def _in_map(self, frame: str, poses: Sequence[Any]) -> list[Pose2D | None]:
+        try:
+            return [self._localisation.in_map(one, frame) for one in poses]
+        except TransformError:
+            return []
 
     def _things(self, message: SensedObjects) -> Iterator[tuple[str, Pose2D]]:
         """An object on another level than the robot has `@` and that level after its name."""

@@ -3,7 +3,7 @@
 
 """Converts poses from the frame that their message names into the map frame (REP-105).
 
-The tf topics are subscribed only once a pose arrives in another frame than the map. The global
+The tf topics are subscribed only once a pose or a reading needs them. The global
 `/tf` is used only for frames that carry the robot's name: a plain `odom` there may be a peer's.
 """
 
@@ -12,15 +12,17 @@ from __future__ import annotations
 import importlib
 import math
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
-from geometry_msgs.msg import Pose
+import numpy as np
+from geometry_msgs.msg import Pose, TransformStamped
 from rclpy.node import Node
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 
 from muster.core.types import Pose2D
-from muster.ros.base import names
+from muster.ros.base import names, qos
 from muster.ros.base.robot_parameters import MAP_FRAME, TRANSFORM_TIMEOUT
 from muster.ros.skills.transform_tree import Matrix, TransformError, TransformTree, frame_name
 
@@ -59,6 +61,11 @@ class Localisation:
         self._node = node
         self._namespace = namespace
         self._robot = namespace.rpartition('/')[2]
+        self.prefixes = f'{self._robot}/', f'{self._robot}_'
+        """With which the names of the robot's frames may begin."""
+        self.stated_floor = f'{self._robot}/stated_floor'
+        """The frame by which the skills node tells other nodes where its files put the floor."""
+        self._stated: Any = None
         self._time = time
         self._timeout_s = timeout_s
         self._guard = guard
@@ -82,7 +89,7 @@ class Localisation:
         frame, flat = frame_name(frame_id), pose_from_msg(pose)
         if flat is None or frame in ('', self.map_frame):
             return flat
-        is_named = self._follow_frame(frame)
+        is_named = self.follow_frame(frame)
         if self._message_type is None:
             raise TransformError(
                 f'frame {frame!r} is not {self.map_frame!r}, and tf2_msgs is not installed: '
@@ -112,7 +119,7 @@ class Localisation:
         """
         source, target = frame_name(source or target), frame_name(target)
         if source != target:
-            self._follow_frame(source)
+            self.follow_frame(source)
         try:
             return self._tree.between(source, target, self._time() - self._timeout_s(), stamp_s)
         except TransformError as error:
@@ -121,14 +128,43 @@ class Localisation:
                 remedy += f", or on {names.TRANSFORMS} with stamps of the pictures' clock"
             raise type(error)(f'{error}: {remedy}') from None
 
+    def around(self, source: str, target: str, stamp_s: float = 0.0) -> Matrix:
+        """The transform at a stamp if that is known, and else the newest; as in `between`."""
+        if stamp_s:
+            with suppress(TransformError):
+                return self.between(source, target, stamp_s)
+        return self.between(source, target)
+
+    def joins(self, first: str, second: str, odometry_frame: str) -> bool:
+        """Whether tf connects two frames within the body, and not by way of the world."""
+        return self._tree.joins(first, second, (odometry_frame, self.map_frame))
+
+    def state_floor(self, child: str, mount: Matrix) -> None:
+        """Publish `stated_floor` once, from the pose of a frame on the standing body."""
+        if self._stated is not None or self._message_type is None:
+            return
+        from scipy.spatial.transform import Rotation
+
+        link, back = TransformStamped(child_frame_id=self.stated_floor), np.linalg.inv(mount)
+        link.header.frame_id, offset, q = (
+            child,
+            link.transform.translation,
+            link.transform.rotation,
+        )
+        offset.x, offset.y, offset.z = back[:3, 3].tolist()
+        q.x, q.y, q.z, q.w = Rotation.from_matrix(back[:3, :3]).as_quat().tolist()
+        topic = f'{self._namespace}/{names.FIXED_TRANSFORMS}'
+        self._stated = self._node.create_publisher(self._message_type, topic, STATIC)
+        qos.try_publish(self._stated, self._message_type(transforms=[link]))
+
     def change_between(self, source: str, target: str) -> float:
         """By how much [m, rad] that transform has lately changed; infinite without one."""
         return self._tree.change_between(source, target, self._time() - self._timeout_s())
 
-    def _follow_frame(self, frame: str) -> bool:
+    def follow_frame(self, frame: str) -> bool:
         """Subscribe to the topics that a frame may be on. Returns whether `/tf` is among them."""
         self.follow(self._namespace)
-        is_named = frame.startswith((f'{self._robot}/', f'{self._robot}_'))
+        is_named = frame.startswith(self.prefixes)
         if is_named:
             self.follow('')
         return is_named
@@ -153,7 +189,8 @@ class Localisation:
     def _hear(self, is_static: bool, message: Any) -> None:
         now = self._time()
         for one in message.transforms:
-            self._tree.add(one, now, is_static=is_static)
+            if self._stated is None or one.child_frame_id != self.stated_floor:
+                self._tree.add(one, now, is_static=is_static)
 
 
 def pose_from_msg(message: Pose) -> Pose2D | None:

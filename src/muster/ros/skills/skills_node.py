@@ -55,6 +55,7 @@ from muster.ros.skills.range_sensors import (
     RangeSensors,
 )
 from muster.ros.skills.skill_host import Policies, SkillHost
+from muster.ros.skills.transform_tree import from_angles
 from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.team_file import Team
@@ -194,6 +195,8 @@ class SkillsNode(PollingNode):
     def expect_inputs(self, team: Team, team_file: Path, robot: str, *nodes: Node) -> None:
         """Require the sensors and ladders of the team file, and watch other nodes' inputs too."""
         self._inputs.require(team.robot(robot).sensors)
+        if (mount := team.robot(robot).odometry_mount) is not None:
+            self._body.frame.odometry_mount = from_angles(**mount.model_dump())
         are_own = any(one.ros and one.ros.manages_loads for one in team.skills.values())
         self._body.describe_hands(capacity_of(team.robot(robot).quantities), are_own)
         self._inputs.expect_ladders(team.ladders_of(robot), team_file.parent)

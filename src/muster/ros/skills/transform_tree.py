@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import bisect
 import math
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Any
 
@@ -51,7 +52,7 @@ class _Edge:
 
     @property
     def matrix(self) -> Matrix:
-        return _matrix(self.transform.translation, self.transform.rotation)
+        return matrix_of(self.transform.translation, self.transform.rotation)
 
 
 class TransformTree:
@@ -101,9 +102,7 @@ class TransformTree:
         TransformError
             if the frames are not connected by transforms heard since `oldest`.
         """
-        result = self.between(source, target, oldest) @ _matrix(pose.position, pose.orientation)
-        yaw = math.atan2(result[1, 0], result[0, 0])
-        return Pose2D(float(result[0, 3]), float(result[1, 3]), yaw)
+        return flattened(self.between(source, target, oldest), pose)
 
     def between(
         self, source: str, target: str, oldest: float, stamp_s: float | None = None
@@ -127,6 +126,14 @@ class TransformTree:
             return math.inf
         frames = (frame for half in self._path(source, target) for frame in half)
         return sum(_change(self._histories[x]) for x in frames if x in self._histories)
+
+    def joins(self, first: str, second: str, outside: Collection[str]) -> bool:
+        """Whether two frames are connected without any of the frames `outside`, or their
+        ancestors."""
+        if first not in self._edges and second not in self._edges:
+            return False
+        shared = set(self._ancestors(first)).intersection(self._ancestors(second))
+        return bool(shared.difference(*map(self._ancestors, outside)))
 
     def _path(self, source: str, target: str) -> tuple[list[str], list[str]]:
         """The frames from each of the two up to their nearest shared ancestor, without that."""
@@ -171,13 +178,21 @@ def _interpolated(history: list[_Edge], stamp_s: float) -> Matrix | None:
     before, after = history[place - 1 : place + 1]
     if after.stamp_s - before.stamp_s > LATE_S:
         return None
-    from scipy.spatial.transform import Rotation  # Only cameras need it.
-
     share = (stamp_s - before.stamp_s) / (after.stamp_s - before.stamp_s)
-    first, second = before.matrix, after.matrix
-    turn = Rotation.from_matrix(first[:3, :3].T @ second[:3, :3]).as_rotvec()
-    result = first + share * (second - first)
-    result[:3, :3] = first[:3, :3] @ Rotation.from_rotvec(share * turn).as_matrix()
+    return blend(before.matrix, after.matrix, share)
+
+
+def blend(first: Matrix, second: Matrix, share: float) -> Matrix:
+    """The transform that lies a share of the way from one to another."""
+    result, turn = first + share * (second - first), first[:3, :3].T @ second[:3, :3]
+    skew = (turn - turn.T) / 2
+    sine = float(np.linalg.norm(skew)) / math.sqrt(2.0)
+    if sine > 1e-9:  # Rodrigues' formula. Importing SciPy would hold up a body that walks.
+        angle, axis = share * math.atan2(sine, (np.trace(turn) - 1.0) / 2), skew / sine
+        part = np.eye(3) + math.sin(angle) * axis + (1.0 - math.cos(angle)) * axis @ axis
+        result[:3, :3] = first[:3, :3] @ part
+    else:
+        result[:3, :3] = (first if share < 0.5 else second)[:3, :3]
     return np.asarray(result)
 
 
@@ -204,7 +219,36 @@ def frame_name(frame_id: str) -> str:
     return frame_id.removeprefix('/')
 
 
-def _matrix(offset: Any, q: Any) -> Matrix:
+def flattened(transform: Matrix, pose: Any) -> Pose2D:
+    """A finite `geometry_msgs/Pose`, on the floor of the frame that a transform leads to."""
+    result = transform @ matrix_of(pose.position, pose.orientation)
+    yaw = math.atan2(result[1, 0], result[0, 0])
+    return Pose2D(float(result[0, 3]), float(result[1, 3]), yaw)
+
+
+def from_angles(
+    x: float = 0.0,
+    y: float = 0.0,
+    z: float = 0.0,
+    roll: float = 0.0,
+    pitch: float = 0.0,
+    yaw: float = 0.0,
+) -> Matrix:
+    """A pose as in URDF: the angles are about the fixed axes x, y and z, in that order."""
+    cr, cp, cy = math.cos(roll), math.cos(pitch), math.cos(yaw)
+    sr, sp, sy = math.sin(roll), math.sin(pitch), math.sin(yaw)
+    return np.array(
+        (
+            (cy * cp, cy * sp * sr - sy * cr, cy * sp * cr + sy * sr, x),
+            (sy * cp, sy * sp * sr + cy * cr, sy * sp * cr - cy * sr, y),
+            (-sp, cp * sr, cp * cr, z),
+            (0.0, 0.0, 0.0, 1.0),
+        )
+    )
+
+
+def matrix_of(offset: Any, q: Any) -> Matrix:
+    """The transform of a message's position and quaternion."""
     norm = math.hypot(q.x, q.y, q.z, q.w) or 1.0
     x, y, z, w = q.x / norm, q.y / norm, q.z / norm, q.w / norm
     height = offset.z if math.isfinite(offset.z) else 0.0

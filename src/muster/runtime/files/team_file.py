@@ -161,6 +161,26 @@ G1_NOT_WALKING = {
 """The states of a Unitree G1 that are known not to walk, by id."""
 
 
+class OdometryMount(Strict):
+    """The pose of the odometry's child frame on the standing robot, from the floor under its
+    centre. The angles are as in URDF."""
+
+    model_config = FINITE
+
+    x: float = Field(default=0.0, ge=-2, le=2)
+    """[m] Ahead."""
+    y: float = Field(default=0.0, ge=-2, le=2)
+    """[m] To the left."""
+    z: float = Field(ge=0, le=3)
+    """[m] Above the floor."""
+    roll: float = Field(default=0.0, ge=-6.3, le=6.3)
+    """[rad] 3.1416 for a frame that hangs upside down."""
+    pitch: float = Field(default=0.0, ge=-6.3, le=6.3)
+    """[rad] Downwards."""
+    yaw: float = Field(default=0.0, ge=-6.3, le=6.3)
+    """[rad] To the left."""
+
+
 class SimulatedCamera(Strict):
     """The head camera of a robot in PyBullet."""
 
@@ -224,6 +244,9 @@ class RobotEntry(MemberEntry):
     """Those of `scan`, `points`, `battery`, `neighbours`, `people`, `objects` and `is_holding`
     without whose [valid data](docs/reference/guarantees.md#when-an-input-fails) it does not
     work."""
+    odometry_mount: OdometryMount | None = None
+    """Where the odometry's child frame is on the body, in place of tf, such as `{z: 1.265, roll:
+    3.1416, pitch: 0.051}`."""
     max_speed: float | None = Field(default=None, ge=0.1, le=10, allow_inf_nan=False)
     """[m/s] At least 0.1. No command of any skill, or of Nav2, is faster. Plans then assume a
     `speed` of at most 92 % of it. Without it, the included skills walk at up to 0.6 m/s."""

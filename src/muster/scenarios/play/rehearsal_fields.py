@@ -72,6 +72,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'ladders': _NO_MODELS,
         'tier': _NO_PHYSICS,
         'sensors': 'bodies have no drivers',
+        'odometry_mount': 'bodies have no drivers',
         'walking_states': 'bodies have no firmware',
     },
     'SkillEntry': {'ros': _NO_SERVERS, 'policy': f'no policy runs: {_STOPS_ONLY}'},
