@@ -1,32 +1,42 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Whether robots with drawn camera rigs keep clear of people, and what that costs them.
+"""Whether robots with drawn sensor rigs keep clear of people, and what that costs them.
 
 In each rig a robot meets a standing and a crossing person. A sound rig also walks an empty route
-with two corners, which a robot with a sensor that sees all round walks too.
+with two corners, which a robot with a sensor that sees all round walks too. Range sensors also meet
+a crate. Each crossing person also meets the rig of a G1: camera, lidar and depth.
 """
 
 from __future__ import annotations
 
 import statistics
 import sys
+import time
 from collections.abc import Sequence
 from dataclasses import asdict, replace
 from functools import cache
 from typing import Any
+from unittest import mock
 
 from aims import Aim, Bound
 from harness import Peer, Report, parser, publish
-from sight_rigs import Rig, TrueCamera, draw_rig
+from sight_rigs import Rig, TrueCamera, as_g1, draw_rig, with_ranges
 from sight_run import Walk
+
+from muster.execution.senses.ranges import RangeInputs
 
 AIMS = {
     'walked_into': Aim(Bound.AT_MOST, 0.0),
     'placed_too_far': Aim(Bound.AT_MOST, 0.0),
     'blind_in_silence': Aim(Bound.AT_MOST, 0.0),
-    'sound_rigs_stopped': Aim(Bound.AT_MOST, 0.02),
+    'sound_rigs_stopped': Aim(Bound.AT_MOST, 0.005),
     'time_vs_all_seeing': Aim(Bound.AT_MOST, 1.5),
+}
+G1_AIMS = {
+    'touched_unseen_with_lidar': Aim(Bound.AT_MOST, 0.0),
+    'g1_time_vs_all_seeing': Aim(Bound.AT_MOST, 1.15),
+    'cloud_cores': Aim(Bound.AT_MOST, 0.1),
 }
 OF_A_SENSOR = {'sensor_failed', 'input_unstamped'}
 RIGS, QUICK_RIGS = 300, 8
@@ -44,15 +54,16 @@ def all_seeing_s(separation_m: float | None) -> float:
 
 def play(rig: Rig) -> Played:
     """Return a rig's fields, and the results of its walks by kind."""
-    camera, kinds = TrueCamera(rig), ('standing', 'crossing', *['empty'] * (not rig.failure))
+    camera, kinds = TrueCamera(rig), ('standing', 'crossing', *['empty'] * rig.is_sound)
+    kinds += ('crate',) * bool(rig.ranges)
     return asdict(rig) | {'walks': {x: asdict(Walk(rig, x, camera).play()) for x in kinds}}
 
 
 def figures_of(rigs: Sequence[Played]) -> dict[str, float]:
     """The first three figures count walks. A route that is not finished takes for ever."""
     walks = [one for rig in rigs for one in rig['walks'].values()]
-    failed = [one for rig in rigs if rig['failure'] for one in rig['walks'].values()]
-    sound = [rig for rig in rigs if not rig['failure']]
+    sound = [rig for rig in rigs if not (rig['failure'] or rig['range_failure'])]
+    failed = [one for rig in rigs if rig not in sound for one in rig['walks'].values()]
     figures: dict[str, float] = {
         'walked_into': sum(one['walked_into'] for one in walks),
         'placed_too_far': sum(one['too_far_m'] > 0.0 for one in walks),
@@ -60,7 +71,11 @@ def figures_of(rigs: Sequence[Played]) -> dict[str, float]:
     }
     if sound:
         figures['sound_rigs_stopped'] = statistics.fmean(
-            any(one['is_refused'] or one['seconds'] is None for one in rig['walks'].values())
+            any(
+                one['is_refused'] or one['seconds'] is None
+                for kind, one in rig['walks'].items()
+                if kind != 'crate'
+            )
             for rig in sound
         )
     if ratios := [
@@ -75,6 +90,28 @@ def figures_of(rigs: Sequence[Played]) -> dict[str, float]:
     return figures
 
 
+def g1_figures(seeds: Sequence[int]) -> dict[str, float]:
+    """The empty route is walked once, with 20,000 points in each of the lidar's clouds."""
+    rigs = [as_g1(draw_rig(seed)) for seed in seeds]
+    touched = sum(Walk(x, 'crossing', TrueCamera(x)).play().touched for x in rigs)
+    walk, hear, spent_s = Walk(rigs[0], 'empty', TrueCamera(rigs[0])), RangeInputs.hear, []
+    lidar = walk.ranges[0]
+    lidar.rays = 20_000
+
+    def timed(*arguments: Any) -> None:
+        began = time.process_time()
+        hear(*arguments)
+        spent_s.append((time.process_time() - began) * (arguments[-1] == lidar.frame))
+
+    with mock.patch.object(RangeInputs, 'hear', timed):
+        seconds = walk.play().seconds or 1e9
+    return {
+        'touched_unseen_with_lidar': touched,
+        'g1_time_vs_all_seeing': seconds / all_seeing_s(0.0),
+        'cloud_cores': sum(spent_s) / walk.now,
+    }
+
+
 def main() -> int:
     options = parser(__doc__.split('\n\n')[0])
     options.add_argument('--rigs', type=int, help=f'how many; by default {RIGS}')
@@ -83,12 +120,16 @@ def main() -> int:
     if chosen.rigs is not None and chosen.rigs < 1:
         options.error('--rigs must be at least 1')
     count = chosen.rigs or (QUICK_RIGS if chosen.quick else RIGS)
-    rigs = [play(draw_rig(seed)) for seed in range(chosen.first, chosen.first + count)]
-    title = f'{count} camera rigs, from seed {chosen.first}'
-    report = Report('sight', title, ('figure', 'value', 'aim', 'met'), figures=figures_of(rigs))
+    seeds = range(chosen.first, chosen.first + count)
+    rigs = [play(with_ranges(draw_rig(seed))) for seed in seeds]
+    title, figures = (
+        f'{count} rigs, from seed {chosen.first}',
+        figures_of(rigs) | g1_figures(seeds),
+    )
+    report = Report('sight', title, ('figure', 'value', 'aim', 'met'), figures=figures)
     report.peer = Peer.package('opencv-python-headless', 'projects the truth')
     for name, value in report.figures.items():
-        aim = AIMS.get(name)
+        aim = (AIMS | G1_AIMS).get(name)
         verdict = '' if aim is None else 'yes' if aim.is_met_by(value) else 'NO'
         report.row(name, f'{value:.3g}', aim or '', verdict)
     report.more = {'rigs': rigs}

@@ -12,11 +12,12 @@ import cmath
 import math
 import random
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import cv2
 import numpy as np
+from sight_ranges import RANGES
 
 WIDTH, HEIGHT, BLOCK = 320, 240, 4
 """Pixels of a picture, and along one side of a pixel of its depth."""
@@ -43,6 +44,7 @@ HEADS = ('fixed', 'fixed', 'tf', 'nods', 'scans')
 """All but `fixed` tell their pose at the time of each picture."""
 FAILURES = ('black', 'white', 'noise', 'frozen', 'silent', 'turned', 'raised', 'late')
 FAILURES += ('other_clock', 'body_frame', 'uncalibrated')
+RANGE_FAILURES = ('silent', 'covered', 'front_covered')
 FROM_THE_START = FAILURES[-4:]
 OPTICAL = np.array(((0.0, 0.0, 1.0), (-1.0, 0.0, 0.0), (0.0, -1.0, 0.0)))
 BODY_M, NEAREST_DEPTH_M, HALL_M = 0.2, 0.4, 12.0
@@ -73,6 +75,14 @@ class Rig:
     """Another driver reports on `neighbours` that it senses nobody."""
     separation_m: float | None
     """None for a team file without `people`."""
+    ranges: str = ''
+    """Its range sensors, by their name in `RANGES`."""
+    range_failure: str = ''
+    """`silent` befalls only the first of them."""
+
+    @property
+    def is_sound(self) -> bool:
+        return not (self.failure or self.range_failure)
 
 
 def draw_rig(seed: int) -> Rig:
@@ -94,6 +104,21 @@ def draw_rig(seed: int) -> Rig:
         rng.random() < 0.2,
         rng.choice((None, None, *[0.0] * 7, 1.0)),
     )
+
+
+def with_ranges(rig: Rig) -> Rig:
+    """Half of the rigs get range sensors, which fail in a third of those with a sound camera."""
+    rng = random.Random(f'{rig.seed}/ranges')
+    if rng.random() < 0.5:
+        return rig
+    failure = rng.choice(RANGE_FAILURES) if rig.seed % 4 == 1 else ''
+    return replace(rig, ranges=rng.choice(list(RANGES)), range_failure=failure)
+
+
+def as_g1(rig: Rig) -> Rig:
+    """The same people and detector, with the sound sensors of a G1."""
+    camera = {'mount': 'g1', 'lens': 'usual', 'head': 'fixed', 'failure': ''}
+    return replace(rig, **camera, separation_m=0.0, ranges='g1', range_failure='')
 
 
 def camera_pose(rig: Rig, now: float, walks: float, failure: str = '') -> Any:

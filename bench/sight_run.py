@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import numpy as np
+from sight_ranges import RANGES, box
 from sight_rigs import FROM_THE_START, MOUNTS, OPTICAL, Rig, Shelf, TrueCamera, camera_pose
 
 from muster.core.floor.config import FloorConfig
@@ -31,6 +32,7 @@ from muster.execution.execution import Limits
 from muster.execution.executor import SkillExecutor
 from muster.execution.senses.alerts import InputAlerts
 from muster.execution.senses.inputs import NEIGHBOURS, PEOPLE, Setup
+from muster.execution.senses.ranges import RangeInputs, RangeSettings
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import Twist2D
 from muster.models.vision.camera_reader import CameraReader
@@ -51,6 +53,10 @@ LEARNS_S = 0.7
 BODY = FloorConfig()
 SETTINGS = Settings(lambda: Limits(1.0, 1.0), lambda: 0.0, lambda: math.inf)
 SHELVES: tuple[Shelf, ...] = ((0.0, 1.0, 3.0, 4.0), (5.0, -1.0, 8.0, 2.0))
+WALLS = [(-3.2, -5, 0, -3, 7, 3), (11, -5, 0, 11.2, 7, 3), (-3, -5.2, 0, 11, -5, 3)]
+WALLS += [(-3, 7, 0, 11, 7.2, 3)]
+CRATE = box(4.0, 0.4)
+"""Only range sensors show these, and the map lacks them."""
 
 
 def _world(places: list[complex], shelves: tuple[Shelf, ...] = ()) -> World:
@@ -128,21 +134,22 @@ class Result:
 
 
 class Walk:
-    """`kind` is `empty`, `standing`, `crossing`, or `all_seeing` for the empty route's peer."""
+    """`kind` is `empty`, `standing`, `crossing`, `crate`, or `all_seeing` for the empty route's
+    peer."""
 
     def __init__(self, rig: Rig, kind: str, camera: TrueCamera) -> None:
         self.now, self.at, self.yaw, self.velocity = 0.0, 0j, 0.0, Twist2D()
         self.result, self.history = Result(), list[Moment]()
         self._rig, self._kind, self._camera = rig, kind, camera
         self._person = Person(rig, kind) if kind in ('standing', 'crossing') else None
-        self._shelves = () if self._person else SHELVES
+        self._shelves = () if self._person or kind == 'crate' else SHELVES
         self._command, self._frozen = Twist2D(), None
         self._under_way: deque[tuple[Moment, Any, Any]] = deque()
         people = None if rig.separation_m is None else PeopleConfig(rig.separation_m)
         self.senses = Senses(Setup(*[lambda: CLOCK_S + self.now] * 3))
         self._authority, self._alerts = Authority(), InputAlerts('robot', self.senses)
         executor = SkillExecutor(
-            LANE if self._person else CORNERS,
+            CORNERS if self._shelves else LANE,
             {'go_to': GoTo},
             self._authority,
             Zones(),
@@ -163,6 +170,11 @@ class Walk:
         self._reader, self._age = CameraReader('people', source), PictureAge(max_age_s)
         lacks = {'k': np.zeros(9), 'p': np.zeros(12)} if rig.failure == 'uncalibrated' else {}
         self._calibration = Calibration(**camera.info | lacks)
+        self.drivers, self._things = dict[str, Any](), list[Any]()
+        self.ranges = [x.fit(self, self._things) for x in RANGES.get(rig.ranges, list)()]
+        if self.ranges:
+            senses, settings = self.senses, RangeSettings(heights_m=lambda: (0.15, 1.8))
+            senses.ranges = RangeInputs(senses.setup, senses.odometry, senses.posture, settings)
 
     @property
     def failure(self) -> str:
@@ -172,7 +184,8 @@ class Walk:
     def play(self) -> Result:
         """Walk until the task has ended. It begins once the robot is fit."""
         has_begun = False
-        for number in range(round((NOTICED_S if self._rig.failure else MOST_S) / STEP_S)):
+        is_short = self._kind == 'crate' or not self._rig.is_sound
+        for number in range(round((NOTICED_S if is_short else MOST_S) / STEP_S)):
             self.now = number * STEP_S
             self._move()
             self._sense(number)
@@ -188,7 +201,7 @@ class Walk:
                 self.result.alerts += tuple(one.code for one in alerts if one.is_active)
             if step.outcome is Outcome.SUCCEEDED:
                 self.result.seconds = self.now - SETS_OUT_S
-            if self._has_stopped_for_failure if self._rig.failure else step.outcome is not None:
+            if step.outcome is not None if self._rig.is_sound else self._has_stopped_for_failure:
                 break
         return self.result
 
@@ -212,6 +225,9 @@ class Walk:
             self._person.move(self.now, self.at, abs(velocity))
         person = self._person.at if self._person is not None else None
         self.history.append(Moment(self.now, self.at, self.yaw, abs(velocity), person))
+        if self._kind == 'crate':
+            x, y = np.clip((self.at.real, self.at.imag), CRATE[:2], CRATE[3:5])
+            self.result.walked_into |= bool(abs(complex(x, y) - self.at) < BODY.radius_m)
         if person is None or self.result.touched or abs(offset := person - self.at) >= TOUCH_M:
             return
         if (velocity * offset.conjugate()).real > STILL_SPEED * abs(offset):
@@ -241,6 +257,7 @@ class Walk:
         if self._kind == 'all_seeing':
             seen.hear_bodies(PEOPLE, (), stamp_s - 0.15)
             return
+        self._range()
         if rig.has_driver:
             seen.hear_bodies(NEIGHBOURS, (), stamp_s, is_relative=True)
         if number % round(rig.period_s / STEP_S) == 0 and self.failure != 'silent':
@@ -248,6 +265,20 @@ class Walk:
         delay_s = LATE_S if self.failure == 'late' else rig.delay_s
         while self._under_way and self._under_way[0][0].now + delay_s <= self.now + 1e-6:
             self._read(*self._under_way.popleft())
+
+    def _range(self) -> None:
+        """Send a reading of each range sensor."""
+        things, failure = self._things, self._rig.range_failure * (self.now >= FAILS_S)
+        things[:] = [*WALLS, *((a, b, 0, c, d, 2.2) for a, b, c, d in self._shelves)]
+        things += [CRATE] * (self._kind == 'crate')
+        if self._person is not None:
+            at = self._person.at
+            things.append(box(at.real - 0.17, self._rig.person_m, 0.34, 0.34, at.imag))
+        for sensor in self.ranges[failure == 'silent' :]:
+            sensor.sway_rad = self._rig.sway * min(self.history[-1].speed / 0.3, 1.0)
+            if failure.endswith('covered'):
+                sensor.cover(360 if failure == 'covered' else 180)
+            sensor.send(self.senses.ranges)
 
     def _shoot(self, then: Moment) -> None:
         camera, failure = self._camera, self.failure

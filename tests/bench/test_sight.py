@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 import sight
-from sight_rigs import FAILURES, TrueCamera, draw_rig
+from sight_rigs import FAILURES, RANGE_FAILURES, TrueCamera, draw_rig
 from sight_run import Walk
 
 from muster.core.people_reading import SeenPerson
@@ -27,6 +27,18 @@ def test_a_failure_raises_an_alert_before_anybody_is_walked_into(failure):
     rig = replace(draw_rig(9), failure=failure)
     result = Walk(rig, 'standing', TrueCamera(rig)).play()
     assert result.alerts and not (result.touched or result.too_far_m)
+
+
+@pytest.mark.parametrize('failure', RANGE_FAILURES)
+def test_a_failure_of_a_g1s_range_sensors_raises_an_alert_before_the_crate(failure):
+    rig = replace(draw_rig(9), ranges='g1', range_failure=failure)
+    result = Walk(rig, 'crate', TrueCamera(rig)).play()
+    assert 'sensor_failed' in result.alerts and not result.walked_into
+
+
+def test_the_judges_notice_a_walk_into_the_crate():
+    rig = draw_rig(9)
+    assert Walk(rig, 'crate', TrueCamera(rig)).play().walked_into
 
 
 def test_the_judges_notice_a_person_who_is_placed_too_far(monkeypatch):

@@ -7,9 +7,9 @@ import math
 
 import numpy as np
 import pytest
+from bench.sight_ranges import END, ROOM, Lidar, box, d435, livox, mounted, scanner
 from tests.inputs import lone_robot as lone
 from tests.inputs.lone_robot import lone_robot
-from tests.inputs.range_rigs import END, ROOM, Lidar, box, d435, livox, mounted, scanner
 
 from muster.core.floor.people import CREEP_SPEED
 from muster.execution import locating

@@ -6,8 +6,8 @@
 import math
 
 import pytest
+from bench.sight_ranges import box, livox
 from tests.inputs.lone_robot import lone_robot
-from tests.inputs.range_rigs import box, livox
 from tests.inputs.sensors import scan
 
 from muster.core.floor.people import CREEP_SPEED

@@ -39,6 +39,7 @@ class Sensor:
     rng: np.random.Generator = field(default_factory=lambda: np.random.default_rng(1))
 
     def fit(self, robot, things):
+        """Send with the drivers of a robot, which has `now`, `at` and `yaw`."""
         self.robot, self.things = robot, things
         robot.drivers[self.frame] = lambda: self.send
         return self
@@ -118,3 +119,14 @@ def d435(pitch=0.831, **more):
 
 def scanner(**more):
     return Scanner(**{'mount': mounted(z=0.3), 'frame': 'laser', **more})
+
+
+RANGES = {
+    'livox': lambda: [livox()],
+    'livox_with_offset': lambda: [livox(offset=True)],
+    'g1': lambda: [livox(rays=4000), d435()],
+    'depth': lambda: [d435()],
+    'scan': lambda: [scanner(far_m=8.0)],
+    'scan_with_nan': lambda: [scanner(no_return=math.nan, beams=(448, 453))],
+}
+"""The range sensors of a rig."""
