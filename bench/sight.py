@@ -4,8 +4,8 @@
 """Whether robots with drawn sensor rigs keep clear of people, and what that costs them.
 
 In each rig a robot meets a standing and a crossing person. A sound rig also walks an empty route
-with two corners, which a robot with a sensor that sees all round walks too. Range sensors also meet
-a crate. Each crossing person also meets the rig of a G1: camera, lidar and depth.
+with two corners, which a robot with a sensor that sees all round walks too. Range sensors also
+meet a crate. Each crossing person also meets the rig of a G1: camera, lidar and depth.
 """
 
 from __future__ import annotations

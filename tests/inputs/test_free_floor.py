@@ -192,6 +192,16 @@ def test_a_sensor_that_falls_silent_is_not_hidden_by_another():
         assert robot.walks()
 
 
+def test_a_covered_lidar_is_not_hidden_by_a_camera_but_a_turned_camera_stops_nothing():
+    with lone_robot() as robot:
+        lidar, camera = livox().fit(robot, []), d435().fit(robot, [])
+        assert robot.walks()
+        lidar.cover()
+        assert robot.stops() and 'livox' in robot.alerts['sensor_failed']
+        lidar.is_covered, camera.mount = None, mounted(yaw=2.0) @ camera.mount
+        assert robot.walked(4) > 1.5
+
+
 def test_a_cloud_shows_where_somebody_stands():
     with lone_robot() as robot:
         robot.wish = Twist2D()

@@ -45,7 +45,9 @@ class CloudView:
         self._rays = self._polar(np.empty((0, 3)))
         self._steepest = np.zeros(3)
         """The direction in which the sensor has looked furthest down, in its own frame."""
-        self._sees_low = self._is_filtered = False
+        self.sees_low = False
+        """It looks down at the floor, which therefore gives returns."""
+        self._is_filtered = False
 
     def take(
         self, ends: Cloud, origin: NDArray[np.float64], turn: Cloud, is_filtered: bool = False
@@ -74,7 +76,7 @@ class CloudView:
             if not self._steepest.any() or way[2] < turn[2] @ self._steepest:
                 self._steepest = way @ turn
         x, y, z = turn @ self._steepest
-        self._sees_low = (origin[2] - LOW_M) * math.hypot(x, y) <= -z * SEES_LOW_M
+        self.sees_low = (origin[2] - LOW_M) * math.hypot(x, y) <= -z * SEES_LOW_M
 
     def covers(self, points: Cloud) -> tuple[Mask, Mask]:
         """Which points a ray has passed: well inside the view, and anywhere in it."""
@@ -92,7 +94,7 @@ class CloudView:
     def floor(self, obstacles: Cloud, highest_m: float) -> ScannedFloor:
         """The floor under the rays, up to the nearest obstacle in each direction."""
         (sector, elevation, metres), height_m = self._rays, self._origin[2]
-        low_m, slope = LOW_M if self._sees_low else min(highest_m, REACH_M), np.tan(elevation)
+        low_m, slope = LOW_M if self.sees_low else min(highest_m, REACH_M), np.tan(elevation)
         passes_m = (low_m - height_m) / np.where(slope == 0.0, 1e-9, slope)
         begins_m = np.where(slope < 0.0, passes_m, np.inf) if height_m > low_m else 0.0 * metres
         ends_m = np.where(slope > 0.0, np.minimum(metres, passes_m), metres)
@@ -106,7 +108,7 @@ class CloudView:
         hit_m = np.full(SECTORS, np.inf)
         np.minimum.at(hit_m, sector, metres)
         near_m, eye = np.minimum(near_m, hit_m), complex(*self._origin[:2])
-        is_lit = near_m <= (NEAR_M if self._sees_low else REACH_M)
+        is_lit = near_m <= (NEAR_M if self.sees_low else REACH_M)
         is_hit = is_lit & (hit_m <= np.maximum(free_m, near_m))
         free_m = np.where(is_hit, hit_m, np.minimum(free_m, REACH_M)) * is_lit
         returns = flat(obstacles[metres == hit_m[sector]])

@@ -44,6 +44,8 @@ ON_BODY_M = 1.0
 """[m] from the body's centre within which a frame can be that of a sensor."""
 BLIND_S = 30.0
 """[s] for which a robot waits for its sensors to show floor ahead, before it is unfit."""
+SAME_WAY = math.cos(0.15)
+"""The cosine of the angle by which a sensor may sway without looking elsewhere."""
 NO_RETURN = (
     'has no return, and the site states no open space there: check that nothing covers the scanner'
 )
@@ -105,6 +107,10 @@ class RangeSensor:
     """The body's load or its own parts hide the way ahead."""
     looks_away: bool = False
     """The way ahead is outside the view that it states."""
+    way: Cloud | None = None
+    """The body's heading in its frame, when it first showed the floor there."""
+    has_lost_way: bool = False
+    """It points as it did then, but shows nothing there, so it is covered."""
     view: CloudView = field(default_factory=CloudView)
     scanner: ScanReader = field(default_factory=ScanReader)
     open_space: OpenSpace = field(default_factory=OpenSpace)
@@ -160,8 +166,9 @@ class RangeInputs:
         """Why the body could not walk ahead when it last wanted to, and still cannot."""
         if math.isinf(self._held_up_since):
             return ''
+        failed = [one for one in self._heard if one.has_lost_way] or self._heard
         return (
-            f'no free floor ahead is shown by {" or ".join(one.topic for one in self._heard)}: '
+            f'no free floor ahead is shown by {" or ".join(one.topic for one in failed)}: '
             'check that nothing covers the sensor, and run `muster locate --confirm` if a thing '
             'has been taken away'
         )
@@ -201,6 +208,7 @@ class RangeInputs:
         self._held_up_since = math.inf
         for one in self._all:
             one.problem, one.open_space = one.problem if one.is_used else '', OpenSpace()
+            one.way = None
             one.memory.forget(self._odometry.pose)
 
     def ranges(self) -> Ranges | None:
@@ -307,6 +315,18 @@ class RangeInputs:
             sensor.looks_away = not beams.spans(complex(turn[0, 0], turn[0, 1]))
         sensor.floor = of_people and of_people.seen_from(pose, sensor.heard_at)
         sensor.free.take(floor.seen_from(pose, now), pose, now, self._setup.timeout_s())
+        self._note_way(sensor, turn[0])
+
+    def _note_way(self, sensor: RangeSensor, way: Cloud) -> None:
+        """Another sensor's floor must not hide that one is covered, since each sees other heights.
+        A load may be too near to be measured."""
+        watches = sensor.free.watches_way
+        if sensor.way is None and watches and sensor.view.sees_low:
+            sensor.way = way
+        is_due = sensor.way is not None and bool(sensor.way @ way > SAME_WAY)
+        sensor.has_lost_way = is_due and not (
+            watches or sensor.is_blocked or self._posture.is_holding
+        )
 
     @property
     def _load_m(self) -> float:
@@ -336,7 +356,9 @@ class RangeInputs:
 
 
 def _is_blind(sensors: Sequence[RangeSensor]) -> bool:
-    """Whether no sensor shows the way ahead, although one should."""
+    """Whether no sensor shows the way ahead, although one should, or one has lost it."""
+    if any(one.has_lost_way for one in sensors):
+        return True
     is_explained = all(x.looks_away for x in sensors) or any(x.is_blocked for x in sensors)
     return not (is_explained or any(x.free.watches_way for x in sensors))
 
