@@ -94,6 +94,21 @@ def test_a_scanner_without_any_return_needs_an_open_site(monkeypatch, metres, wa
         assert robot.walks() if walks else robot.stops(0) and 'open space' in robot.flaw
 
 
+@pytest.mark.parametrize('thing', [box(4.5), box(9, 3, width=12)], ids=['near', 'far'])
+def test_a_cover_that_hides_a_single_thing_stops_the_robot_in_an_open_hall(thing):
+    with lone_robot() as robot:
+        sensor = scanner().fit(robot, [ROOM[2], thing])
+        robot.walked(1)
+        sensor.cover()
+        assert robot.walked(22) < 3.5 and robot.alerts['sensor_failed']
+
+
+def test_floor_that_a_swaying_scanner_meets_for_a_moment_is_no_cover():
+    with lone_robot() as robot:
+        scanner(sway_rad=0.03).fit(robot, [ROOM[2]])
+        assert robot.walked(6) > 2.7
+
+
 def test_a_cover_stays_known_while_the_robot_turns():
     with lone_robot() as robot:
         sensor = scanner().fit(robot, [*ROOM, box(3)])

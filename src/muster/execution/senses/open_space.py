@@ -19,8 +19,7 @@ from numpy.typing import NDArray
 from muster.core.floor.sight import Mask
 from muster.core.segments import Points
 from muster.core.types import Pose2D
-from muster.execution.safeguards.range_memory import KEEP_M
-from muster.execution.scanned_floor import HIGHEST_M
+from muster.execution.scanned_floor import HIGHEST_M, REACH_M
 from muster.runtime.files.floor import Floor, floor_of
 from muster.runtime.files.world_file import World
 
@@ -46,6 +45,8 @@ class Sweep(NamedTuple):
     metres: NDArray[np.float64]
     is_return: Mask
     """Which have ended beyond the body."""
+    is_floor: Mask
+    """Which have ended on the floor, as they do for a moment when the body sways."""
     is_open: Mask
     """Which have met nothing, by the driver."""
     step_rad: float
@@ -95,9 +96,10 @@ class OpenSpace:
         missing = missing[np.abs(missing - complex(pose.x, pose.y)) > load_m]
         if site is not None:
             missing = missing[~site.is_at_door(missing)]
-        is_sure = sweep.is_return & (sweep.metres < SURE_SHARE * sweep.far_m)
+        sure_m = SURE_SHARE * min(sweep.far_m, REACH_M)
+        is_sure = sweep.is_return & ~sweep.is_floor & (sweep.metres < SURE_SHARE * sweep.far_m)
         returns = sweep.eye + sweep.ways[is_sure] * sweep.metres[is_sure]
-        self._expected = np.concatenate((returns, missing[np.abs(missing - sweep.eye) < KEEP_M]))
+        self._expected = np.concatenate((returns, missing[np.abs(missing - sweep.eye) < sure_m]))
         has_lost = resampled(self._has_lost, len(sweep.ways))
         if 2 * (has_lost & sweep.is_return).sum() >= has_lost.sum():
             has_lost = np.zeros_like(has_lost)
@@ -106,7 +108,7 @@ class OpenSpace:
         self._has_lost = has_lost & _in_wide_sector(sweep, has_lost)
         if site is None or not sweep.is_open.any():
             return sweep.is_open
-        floor, sure_m = site.floor(pose.level), SURE_SHARE * sweep.far_m
+        floor = site.floor(pose.level)
         if not sweep.is_return.any() and floor.room_at(pose) < sure_m:
             return sweep.is_open
         has_lost = has_lost | _meets_map(sweep, floor, sure_m)

@@ -15,11 +15,13 @@ from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
 from muster.execution.safeguards.range_memory import THING_M, Cloud, Mask, flat
-from muster.execution.scanned_floor import REACH_M, Beams
+from muster.execution.scanned_floor import Beams
 from muster.execution.senses.open_space import Sweep, resampled
 
 OWN_RAD = 0.8
 """[rad] of a scan that one part of the body covers at most."""
+FLOOR_M = 0.05
+"""[m] of height under which a beam that points down has met the floor."""
 
 
 class Scan(NamedTuple):
@@ -66,16 +68,17 @@ class ScanReader:
         """The newest scan in the map, as a body with a radius took it at a pose."""
         scan, turn = self._scan, cmath.rect(1.0, pose.yaw)
         eye, ways = complex(mount[0, 3], mount[1, 3]), flat(self._ways @ mount[:3, :3].T)
-        is_open = np.isinf(self._metres)
+        is_open, rise = np.isinf(self._metres), self._ways @ mount[2, :3]
         metres = np.where(is_open, 0.0, self._metres)
         return Sweep(
             complex(pose.x, pose.y) + turn * eye,
             turn * np.exp(1j * np.angle(ways)),
             metres * np.abs(ways),
             (metres > 0.0) & (np.abs(eye + ways * metres) > radius_m),
+            (rise < 0.0) & (mount[2, 3] > FLOOR_M) & (mount[2, 3] + rise * metres < FLOOR_M),
             is_open,
             abs(scan.angle_increment),
-            min(self.beams.far_m, REACH_M),
+            self.beams.far_m,
         )
 
     def distrust(self, beams: Mask) -> None:
