@@ -29,6 +29,7 @@ def read(folder, robot=(), **more):
         ({}, {}, ['radius_m', 'deceleration']),
         ({}, {'network': 'subnet'}, ['radius_m', 'deceleration']),
         ({}, BODY, []),
+        ({'sensors': ['people']}, BODY | {'network': 'subnet'}, ['view_deg']),
         ({'model': 'booster_t1'}, {}, []),
         ({'body': {'radius_m': 0.3}}, {}, ['deceleration']),
         ({'sensors': ['people']}, BODY, ['view_deg']),
@@ -43,7 +44,7 @@ def test_a_real_robot_needs_its_bounds(tmp_path, robot, more, lacking):
     assert [
         key for key in ('radius_m', 'deceleration', 'view_deg') if key in gap.reason
     ] == lacking
-    may_be_tried = 'network' not in more and 'view_deg' not in lacking
+    may_be_tried = 'network' not in more
     assert gap.speed_factor == (0.5 * may_be_tried if lacking else 1.0)
 
 

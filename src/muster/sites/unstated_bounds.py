@@ -52,8 +52,7 @@ def unstated_body(team: Team, robot: RobotEntry, world: World, folder: Path) -> 
     reason = f'muster does not guess a real robot: state {" and ".join(keys)} in the team file' + (
         f', or name its model if that is {" or ".join(SHIPPED_MODELS)}' * may_name_model
     )
-    is_trial = team.network == 'localhost' and not lacks['people.view_deg']
-    return Handicap(TRIAL_SPEED * is_trial, reason=reason)
+    return Handicap(TRIAL_SPEED * (team.network == 'localhost'), reason=reason)
 
 
 def policy_bounds(team: Team, robot: RobotEntry, folder: Path) -> dict[str, Range]:

@@ -538,7 +538,7 @@ class People(Strict):
     """[m] Within which a robot senses a person whom nothing hides."""
     view_deg: float = Field(default=PeopleConfig.view_deg, ge=30, le=360)
     """The width of its field of view, around its heading. A real robot with a driver of `people`
-    takes no work until this is stated."""
+    must have this stated."""
 
     def config(self) -> PeopleConfig:
         return PeopleConfig(**self.model_dump())
