@@ -113,7 +113,7 @@ def test_a_walk_that_does_not_end_at_its_goal_is_no_success(tmp_path):
     body, ends = body_of(site), []
     site.run.on_ended = lambda start, last: ends.append(last)
     site.submit('p1_0')
-    site.until(lambda: body.pose.x > 1.86, 20)
+    site.until(lambda: body.pose.x > 1.7, 20)
     body.legs.drift = Twist2D(0.0, 0.33)
     site.until(lambda: ends, 20)
     assert separation(body.pose, site.world.pose_of('p1_0')) > 0.25

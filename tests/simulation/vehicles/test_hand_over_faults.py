@@ -10,7 +10,7 @@ from tests.simulation.vehicles.test_generated import EFFECTS
 from tests.simulation.vehicles.test_hand_over import HandOverYard
 
 from muster.scenarios.shifts.cases import NEMESIS
-from muster.simulation.faults import draw_schedule
+from muster.simulation.faults import Partition, draw_schedule
 from muster.simulation.vehicles.generator import draw_faults
 
 ROBOTS = ('robot_1', 'robot_2', 'robot_3')
@@ -53,8 +53,21 @@ def test_a_vehicle_that_was_about_to_make_room_stays_at_its_meeting():
 
 @pytest.mark.slow
 @pytest.mark.parametrize('seed', [15, 56, 86])
-def test_a_silent_robot_keeps_its_part_at_a_pick_or_a_meeting(seed):
-    assert any(' task_kept ' in line for line in assert_delivers(seed).trace)
+def test_the_parcel_arrives_although_its_robots_fall_silent(seed):
+    assert any(' robot_lost ' in line for line in assert_delivers(seed).trace)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(('robot', 'at'), [('robot_1', 8.0), ('robot_3', 44.0)])
+def test_a_silent_robot_keeps_its_part_at_a_pick_or_a_meeting(robot, at):
+    faults = [Partition(at, 10.0, (robot,))]
+    yard = HandOverYard(vehicles={'cart': {'home': 'nw'}}, faults=faults, seed=56, seconds=900.0)
+    yard.is_over = lambda: have_ended(yard, 3)
+    result = yard.run()
+    assert result.violation == ''
+    yard.assert_delivered()
+    assert any(' task_kept ' in line and f' {robot} ' in line for line in result.trace)
+    assert not any(' task_released ' in line for line in result.trace)
 
 
 @pytest.mark.soak
