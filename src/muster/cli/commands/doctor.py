@@ -17,6 +17,7 @@ import click
 from muster.cli.arguments.options import timeout_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import ExitCode
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.client.ros.ros_session import RosSession
@@ -77,7 +78,7 @@ if TYPE_CHECKING:
 @click.option('--map-frame', default='map', help='With --robot: its parameter map_frame.')
 @click.option(
     '--parameters',
-    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    type=UserPath(exists=True, dir_okay=False, path_type=Path),
     metavar='FILE',
     help='With --robot: its ROS parameter file, for scan_mount and points_mount.',
 )
