@@ -24,6 +24,7 @@ from muster.core.types import ConfigurationError
 from muster.doctor.findings import Finding
 from muster.execution.senses.floor_plane import NEAR_M, FloorFit
 from muster.ros.base import names, qos
+from muster.ros.base.large_messages import matching_publishers
 from muster.ros.base.robot_parameters import HIGHEST, LOWEST, MOUNTS
 from muster.ros.base.stamps import seconds
 from muster.ros.skills.body_frame import BodyFrame
@@ -63,6 +64,10 @@ class RobotSight:
             )
             for name, kind in ((names.SCAN, LaserScan), (names.POINTS, PointCloud2))
         ]
+
+    def match_drivers(self) -> None:
+        """Subscribe as reliably as the drivers that have been discovered publish."""
+        self._subscriptions = [matching_publishers(self._node, x) for x in self._subscriptions]
 
     def _hear(self, name: str, message: Any) -> None:
         frame = frame_name(message.header.frame_id)

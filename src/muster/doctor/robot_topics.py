@@ -113,7 +113,9 @@ class RobotTopics:
         """Wait up to `timeout_s` for the drivers, then measure for `listen_s`."""
         self.session.spin_until(self._is_found, timeout_s)
         start = time.monotonic()
-        self.session.spin(listen_s)
+        for _ in range(2):  # A sensor's driver may be discovered after that of the odometry.
+            self._sight.match_drivers()
+            self.session.spin(listen_s / 2)
         self.session.spin_until(lambda: self._is_settled, DISCOVERY_S)
         findings = [self._odometry(), self._commands(), self._types(), self._charge()]
         if self.odometry:

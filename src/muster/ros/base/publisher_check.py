@@ -14,21 +14,23 @@ from typing import Any
 
 from rclpy.node import Node
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
+from sensor_msgs.msg import PointCloud2
 
 from muster.ros.base import qos
+from muster.ros.base.large_messages import matching_publishers
 
 ROUNDS = 10
 """Calls after which a topic is read again although its number of publishers is the same."""
 
 
 class PublisherCheck:
-    """Watches one node.
+    """Watches one node. Its subscriptions to clouds become reliable where the drivers are.
 
     Parameters
     ----------
     states : topics whose latched value counts. They get a second subscription once a publisher
-        latches, so other publishers are never warned of an incompatible subscriber. With these,
-        call `problems` only on the node's thread.
+        latches, so other publishers are never warned of an incompatible subscriber. With these or
+        clouds, call `problems` only on the node's thread.
     """
 
     def __init__(self, node: Node, states: Collection[str] = ()) -> None:
@@ -57,6 +59,8 @@ class PublisherCheck:
         return [x for name, (_, x) in self._known.items() if x and name in names]
 
     def _read(self, topic: str, subscriptions: list[Any]) -> str:
+        if subscriptions[0].msg_type is PointCloud2:
+            subscriptions = [matching_publishers(self._node, one) for one in subscriptions]
         first, problem = subscriptions[0], ''
         for publisher in self._node.get_publishers_info_by_topic(topic):
             offered = publisher.qos_profile

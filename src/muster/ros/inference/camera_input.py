@@ -31,6 +31,7 @@ from muster.models.vision.picture_age import BUFFER_S, PictureAge
 from muster.models.vision.pictures import Bytes, from_rgb
 from muster.models.vision.settings import CameraSource
 from muster.ros.base.images import decode, decode_depth
+from muster.ros.base.large_messages import matching_publishers
 from muster.ros.base.stamps import node_time, with_send_time
 from muster.ros.skills.transform_tree import frame_name
 
@@ -191,22 +192,15 @@ class CameraInput:
             return f"nobody publishes on {topic}; start the camera's driver, or {hint}"
         if not found & kinds.keys():
             return f'{topic} is {min(found)}; name a topic of {" or ".join(kinds)}'
-        # A raw picture overflows the default buffers, and is lost unless its parts are repeated.
-        is_reliable = all(
-            x.qos_profile.reliability == ReliabilityPolicy.RELIABLE for x in publishers
-        )
-        reliability = ReliabilityPolicy.RELIABLE if is_reliable else ReliabilityPolicy.BEST_EFFORT
-        known = self._subscriptions.get(role)
-        if known is not None and known.qos_profile.reliability != reliability:
-            node.destroy_subscription(self._subscriptions.pop(role))
         if role not in self._subscriptions:
             self._subscriptions[role] = node.create_subscription(
                 kinds[min(found & kinds.keys())],
                 topic,
                 with_send_time(partial(self._hear, role)),
-                QoSProfile(depth=1, reliability=reliability),
+                QoSProfile(depth=1, reliability=ReliabilityPolicy.BEST_EFFORT),
                 raw=True,
             )
+        self._subscriptions[role] = matching_publishers(node, self._subscriptions[role])
         return ''
 
     def _hear(self, role: str, data: bytes, sent_s: float) -> None:

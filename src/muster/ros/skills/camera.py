@@ -21,6 +21,7 @@ from sensor_msgs.msg import CompressedImage, Image
 from muster.core.types import ConfigurationError
 from muster.ros.base import qos
 from muster.ros.base.images import decode
+from muster.ros.base.large_messages import matching_publishers
 from muster.ros.base.robot_parameters import CAMERA_TOPIC
 from muster.ros.base.steady import steady_now
 
@@ -88,9 +89,10 @@ class Camera:
                 f'nothing publishes an Image or CompressedImage on {topic}; set the parameter '
                 'camera_topic of its skills node'
             )
-        self._subscription = self._node.create_subscription(
+        subscription = self._node.create_subscription(
             kind, self._topic, self._guard(self._keep), qos.SENSORS, raw=True
         )
+        self._subscription = matching_publishers(self._node, subscription)
 
     def _keep(self, serialized: bytes) -> None:
         self._newest, self._jpeg = (serialized, steady_now()), b''
