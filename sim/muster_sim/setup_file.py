@@ -104,10 +104,11 @@ def read_setup(
                 most_loads=capacity_of(robot.quantities),
                 swap_s=described.motion_of(robot).swap_s,
                 battery=bodies.get(robot.name, BatteryTraits()),
-                camera=robot.camera,
+                camera=robot.simulated_camera,
                 has_ladders=bool(described.ladders_of(robot)),
                 camera_topics=_camera_topics(described.ladders_of(robot), team_file),
-                has_lidar=robot.lidar,
+                has_lidar=robot.lidar and not robot.stock_drivers,
+                has_stock_drivers=robot.stock_drivers,
             )
             for robot in described.robots
         ),

@@ -66,6 +66,8 @@ class RobotStart:
     simulator tells it of no people; with the second, of no sightings."""
     has_lidar: bool = False
     """It gets `scan` in place of `neighbours`."""
+    has_stock_drivers: bool = False
+    """It gets only what the drivers of a real G1 publish."""
 
     def __post_init__(self) -> None:
         if self.gait is not None and not self.policy_address:

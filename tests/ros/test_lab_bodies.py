@@ -23,6 +23,7 @@ from tests import forking
 
 from muster.core.types import Pose2D
 from muster.ros.base import qos
+from muster.ros.bodies.node import BodyNode
 
 pytestmark = [pytest.mark.ros, pytest.mark.slow]
 
@@ -239,3 +240,31 @@ def test_a_fallen_robot_gets_up_only_when_an_operator_asks(wire, robots, tmp_pat
             fit_at(wire, 0, 0)
         finally:
             node.send_signal(signal.SIGTERM)
+
+
+def test_large_clouds_are_taken_reliably_and_a_best_effort_driver_is_heard_too(wire, robots):
+    def offered():
+        found = wire.node.get_subscriptions_info_by_topic('/r1/points')
+        return {one.qos_profile.reliability.name for one in found}
+
+    LabBody(wire, 'map')
+    alone(robots, 'required_sensors:=[points]', 'points_mount:=0, 0, 1.2, 180deg, 0, 0')
+    cloud = cloud_of(9.0)
+    cloud.data, cloud.width, cloud.row_step = cloud.data * 8, cloud.width * 8, cloud.row_step * 8
+    assert len(cloud.data) > 300_000, 'as large as a cloud of FAST-LIO'
+    publisher = wire.node.create_publisher(PointCloud2, '/r1/points', 20)
+    wire.node.create_timer(0.1, lambda: publisher.publish(cloud))
+    wire.until(lambda: offered() == {'RELIABLE'}, 'reliable subscriptions')
+    fit_at(wire, 0, 0)
+    assert wire.stays(lambda: wire.status['r1'].is_fit, 3)
+    other = wire.node.create_publisher(PointCloud2, '/r1/points', qos.SENSORS)
+    wire.until(lambda: offered() == {'BEST_EFFORT'}, 'subscriptions that match both')
+    assert other.get_subscription_count()
+
+
+@pytest.mark.parametrize('gives_pose', [True, False])
+def test_a_body_node_leaves_the_pose_to_a_localiser(wire, gives_pose):
+    node = BodyNode('r1', Pose2D(0.0, 0.0), 0.3, gives_pose=gives_pose)
+    topics = {one.topic_name for one in node.publishers}
+    node.destroy_node()
+    assert topics & {'/r1/odom', '/r1/tf'} == ({'/r1/odom', '/r1/tf'} if gives_pose else set())

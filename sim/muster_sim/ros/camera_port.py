@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import math
 import threading
+from collections.abc import Sequence
 from functools import partial
 
 import numpy as np
@@ -28,9 +29,11 @@ from muster.skills.sightings import KINDS, PEOPLE, Sighting
 from muster_sim.bodies.robot_model import model_of
 from muster_sim.ros import conversions
 from muster_sim.ros.detector_port import DetectorPort
+from muster_sim.ros.g1_drivers_port import COLOR_FRAME
+from muster_sim.sensors import g1_head
 from muster_sim.sensors.fault import CAMERA
 from muster_sim.sight.detectors import LADDER
-from muster_sim.simulation_setup import Setup
+from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.snapshot import Snapshot
 
 EARLY_S = 1e-6
@@ -41,7 +44,7 @@ NOISE = 3
 
 class CameraPort:
     """`camera/image_raw`, also compressed, `camera/depth/image_raw`, `camera/camera_info` and
-    `sightings` of every robot.
+    `sightings` of every robot. One with stock drivers has the RealSense driver's depth and frame.
 
     `frame` is told every tick and never waits; `run` belongs to a thread of its own, until
     `close`.
@@ -51,7 +54,14 @@ class CameraPort:
     robots_detect : each robot's own models look at its pictures, not those of the simulator.
     """
 
-    def __init__(self, node: Node, setup: Setup, robots_detect: bool = False) -> None:
+    def __init__(
+        self,
+        node: Node,
+        setup: Setup,
+        robots_detect: bool = False,
+        joint_names: Sequence[Sequence[str]] = (),
+    ) -> None:
+        self._joint_names = joint_names
         self._detectors = [DetectorPort(node, one.name) for one in setup.robots if robots_detect]
         self._setup = setup
         self._model_news = ModelNews(node)
@@ -68,7 +78,7 @@ class CameraPort:
         self._ports: list[tuple[Publisher, Publisher, Publisher]] = [
             (
                 node.create_publisher(Image, f'/{robot.name}/camera/image_raw', qos),
-                node.create_publisher(Image, f'/{robot.name}/camera/depth/image_raw', qos),
+                node.create_publisher(Image, f'/{robot.name}/camera/{_depth_of(robot)}', qos),
                 node.create_publisher(CameraInfo, f'/{robot.name}/camera/camera_info', qos),
             )
             for robot in setup.robots
@@ -129,7 +139,8 @@ class CameraPort:
                 return
 
     def _is_examined(self, robot: int) -> bool:
-        has_own = names.SIGHTINGS in self._setup.robots[robot].camera_topics
+        start = self._setup.robots[robot]
+        has_own = names.SIGHTINGS in start.camera_topics or start.has_stock_drivers
         return not has_own and self._sightings[robot].get_subscription_count() > 0
 
     def _look(self, robot: int, state: Snapshot) -> None:
@@ -139,6 +150,8 @@ class CameraPort:
             self._publish(robot, state, Picture(np.zeros((*depth.shape, 3), np.uint8), depth))
             return
         is_examined = self._is_examined(robot)
+        if self._setup.robots[robot].has_stock_drivers:
+            state = g1_head.with_torso(state, robot, self._joint_names[robot])
         picture, seen = self._draw(robot, state, camera, is_examined and not self._detectors)
         self._publish(robot, state, self._with_noise(picture))
         if seen is not None:
@@ -171,7 +184,7 @@ class CameraPort:
             if self._child is None:
                 self._child = ChildProcess('muster_sim.bodies.head_camera')
                 setup = self._setup
-                eyes = [model_of(one.model).file.camera for one in setup.robots]
+                eyes = [_eye_of(one) for one in setup.robots]
                 self._child.connection.send((setup.world, len(eyes), setup.seed, eyes))
         size = camera.width, camera.height
         optics = camera.pitch, math.radians(camera.vertical_fov_deg)
@@ -183,8 +196,9 @@ class CameraPort:
         return picture, seen
 
     def _publish(self, robot: int, state: Snapshot, picture: Picture) -> None:
-        name = self._setup.robots[robot].name
-        header = Header(stamp=conversions.stamp(state.time_s), frame_id=f'{name}/camera')
+        start = self._setup.robots[robot]
+        frame = COLOR_FRAME if start.has_stock_drivers else f'{start.name}/camera'
+        header = Header(stamp=conversions.stamp(state.time_s), frame_id=frame)
         color, depth, info = self._ports[robot]
         height, width = picture.depth.shape
         half_view = math.radians(self._setup.robots[robot].camera.vertical_fov_deg) / 2
@@ -195,7 +209,22 @@ class CameraPort:
             jpeg = compressed(from_rgb(picture.color)).tobytes()
             self._jpegs[robot].publish(CompressedImage(header=header, format='jpeg', data=jpeg))
         color.publish(_image(header, picture.color, 'rgb8'))
-        depth.publish(_image(header, picture.depth, '32FC1'))
+        if start.has_stock_drivers:
+            near_m, far_m = g1_head.DEPTH_RANGE_M
+            metres = np.where((picture.depth > near_m) & (picture.depth < far_m), picture.depth, 0)
+            depth.publish(_image(header, (1000 * metres).astype(np.uint16), '16UC1'))
+        else:
+            depth.publish(_image(header, picture.depth, '32FC1'))
+
+
+def _depth_of(robot: RobotStart) -> str:
+    return 'aligned_depth_to_color/image_raw' if robot.has_stock_drivers else 'depth/image_raw'
+
+
+def _eye_of(robot: RobotStart) -> Sequence[float]:
+    if robot.has_stock_drivers:
+        return tuple(g1_head.CAMERA[:3, 3])
+    return model_of(robot.model).file.camera
 
 
 def _image(header: Header, pixels: np.ndarray, encoding: str) -> Image:

@@ -36,7 +36,7 @@ class PeoplePort:
                 PoseArray, f'/{x.name}/{PEOPLE}', qos_profile_sensor_data
             )
             for x in setup.robots
-            if NEIGHBOURS not in x.camera_topics
+            if NEIGHBOURS not in x.camera_topics and not x.has_stock_drivers
         }
 
     def publish(self, tick: int, state: Snapshot) -> None:

@@ -117,6 +117,8 @@ TOPICS = {
     ),
     'limits': Topic(BodyLimits, 50, lambda state, me: conversions.limits(state, me.robot)),
 }
+OF_BODY_NODE = ('step_odom', 'is_fallen', 'is_sitting', 'battery', 'limits')
+"""Those that a robot with stock drivers has too."""
 
 
 class RobotPort:
@@ -125,26 +127,32 @@ class RobotPort:
     def __init__(self, node: Node, body: Body, send: Callable[[Command], None]) -> None:
         self._body = body
         self._send = send
+        is_stock = body.setup.robots[body.robot].has_stock_drivers
         self._publishers: list[tuple[Publisher, Topic]] = [
             (
                 node.create_publisher(topic.kind, f'/{body.name}/{name}', qos_profile_sensor_data),
                 topic,
             )
             for name, topic in TOPICS.items()
-            if (name != 'objects' or body.setup.handling.recognises_loads)
+            if (name in OF_BODY_NODE or not is_stock)
+            and (name != 'objects' or body.setup.handling.recognises_loads)
             and (name != 'neighbours' or not body.setup.robots[body.robot].has_lidar)
             and (topic.kind is not WrenchStamped or not why_not(body.setup.simulator, FOOT_FORCES))
         ]
         node.create_subscription(
             Twist, f'/{body.name}/cmd_vel', self._on_velocity, qos_profile_sensor_data
         )
-        # The simulator is the robot's localiser, and knows better than any pose that it is given.
-        kind, topic_name = PoseWithCovarianceStamped, f'/{body.name}/initialpose'
-        node.create_subscription(kind, topic_name, lambda _: None, qos_profile_sensor_data)
-        self._initial_pose = node.create_publisher(kind, topic_name, 1)
+        self._initial_pose: Publisher | None = None
+        if not is_stock:
+            # The simulator is the robot's localiser, and knows better than any given pose.
+            kind, topic_name = PoseWithCovarianceStamped, f'/{body.name}/initialpose'
+            node.create_subscription(kind, topic_name, lambda _: None, qos_profile_sensor_data)
+            self._initial_pose = node.create_publisher(kind, topic_name, 1)
 
     def announce_pose(self, state: Snapshot) -> None:
         """Tell the robot that it was put elsewhere, so that it trusts the jump of its pose."""
+        if self._initial_pose is None:
+            return
         odometry = deserialize_message(TOPICS['odom'].message(state, self._body), Odometry)
         self._initial_pose.publish(
             PoseWithCovarianceStamped(header=odometry.header, pose=odometry.pose)

@@ -20,6 +20,7 @@ from muster_sim.ros.building_port import BuildingPort
 from muster_sim.ros.camera_port import CameraPort
 from muster_sim.ros.conversions import stamp
 from muster_sim.ros.fleet_port import FleetPort
+from muster_sim.ros.g1_drivers_port import G1DriversPort
 from muster_sim.ros.lidar_port import LidarPort
 from muster_sim.ros.people_port import PeoplePort
 from muster_sim.ros.robot_port import Body, RobotPort
@@ -67,6 +68,7 @@ class SimulatorNode(BaseNode):
         if (setup.site and setup.site.lifts) or any(door.automatic for door in setup.world.doors):
             self._ports.append(BuildingPort(self, setup, link.send))
         self.cameras: CameraPort | None = None
+        self.drivers: G1DriversPort | None = None
         self._viewers: ViewerPort | None = None
         if len(setup.robots) > FLEET:
             self._ports.append(FleetPort(self, len(setup.robots), link.send))
@@ -75,8 +77,10 @@ class SimulatorNode(BaseNode):
             self._ports.append(PeoplePort(self, setup, setup.people))
         if any(robot.has_lidar for robot in setup.robots):
             self._ports.append(LidarPort(self, setup))
+        if any(robot.has_stock_drivers for robot in setup.robots):
+            self.drivers = G1DriversPort(self, setup, link.ready.joint_names)
         self._viewers = ViewerPort(self, setup, link.ready.joint_names)
-        self.cameras = CameraPort(self, setup, switch(self, ROBOTS_DETECT))
+        self.cameras = CameraPort(self, setup, switch(self, ROBOTS_DETECT), link.ready.joint_names)
         self._ports += [
             RobotPort(
                 self,
@@ -101,6 +105,8 @@ class SimulatorNode(BaseNode):
                 robot = self._setup.robots[event.robot]
                 ladder = robot.ladder or model_of(robot.model).ladder.name
                 self._model_news.tell(robot.name, ladder, event.change, stamp(event.time_s))
+        if self.drivers is not None:
+            self.drivers.publish(frame.number, frame.snapshot, state)
         if self._viewers is not None:
             self._viewers.publish(frame.number, frame.snapshot)
         if self.cameras is not None:

@@ -58,10 +58,10 @@ class Walker:
     @classmethod
     def of(cls, team: Team, robot: RobotEntry) -> Walker:
         people = PeopleConfig(**team.people.model_dump()) if team.people else PeopleConfig()
-        drawn = robot.camera
+        drawn = robot.simulated_camera
         half = math.tan(math.radians(drawn.vertical_fov_deg) / 2) * drawn.width / drawn.height
         fov_deg = math.degrees(2 * math.atan(half)), drawn.vertical_fov_deg
-        is_simulated = 'camera' in robot.model_fields_set
+        is_simulated = 'camera' in robot.model_fields_set or robot.stock_drivers
         top_speed = robot.max_speed or TOP_SPEED
         body, has_lidar = (
             team.body_of(robot),

@@ -70,8 +70,9 @@ def _node(team: Team, robot: str) -> BodyNode:
         )
     os.environ.update(robot_environment(os.environ))
     start_ros(sys.argv)
-    may_sit = team.motion_of(team.robot(robot)).sits_on_floor
-    node = BodyNode(robot, team.start_pose(robot), team.coordination.command_timeout_s, may_sit)
+    entry, hold_s = team.robot(robot), team.coordination.command_timeout_s
+    may_sit = team.motion_of(entry).sits_on_floor
+    node = BodyNode(robot, team.start_pose(robot), hold_s, may_sit, not entry.stock_drivers)
     if unsafe := check_settings(node, set(team.member_names) - {robot}):
         raise ConfigurationError(unsafe)
     return node

@@ -51,11 +51,20 @@ class BodyNode(BaseNode):
     start : the robot's, in the team file.
     hold_s : how long a command lasts.
     may_sit : the team file lets the robot go down to the floor.
+    gives_pose : False where another driver publishes `odom` and tf. The legs' odometry is then
+        on `step_odom`.
     """
 
     link: Channel
 
-    def __init__(self, robot: str, start: Pose2D, hold_s: float, may_sit: bool = False) -> None:
+    def __init__(
+        self,
+        robot: str,
+        start: Pose2D,
+        hold_s: float,
+        may_sit: bool = False,
+        gives_pose: bool = True,
+    ) -> None:
         super().__init__(names.BODY_NODE, namespace=f'/{robot}')
         declare(self, *PARAMETERS)
         self._origin = start if switch(self, ORIGIN_IS_START) else None
@@ -66,11 +75,13 @@ class BodyNode(BaseNode):
         self._polled_at = machine_time()
         self._deaf_until = self._state_due = -math.inf
         # Reliable publishers serve subscribers of either kind, such as a localiser.
-        self._odometry = self.create_publisher(Odometry, names.ODOMETRY, 10)
+        topic = names.ODOMETRY if gives_pose else 'step_odom'
+        self._odometry = self.create_publisher(Odometry, topic, 10)
         self._battery = self.create_publisher(BatteryState, names.BATTERY, 10)
         self._fallen = self.create_publisher(Bool, names.IS_FALLEN, 10)
         self._limits = self.create_publisher(BodyLimits, names.LIMITS, 10)
-        self._tf = self._tf_publisher() if switch(self, PUBLISH_TF) and not self._origin else None
+        has_tf = gives_pose and switch(self, PUBLISH_TF) and not self._origin
+        self._tf = self._tf_publisher() if has_tf else None
         self.create_subscription(Twist, names.COMMAND, self._on_command, qos.COMMANDS)
         self._asked: dict[str, Future[str]] = {}
         # In a group of its own, so that the timer runs while a call waits for the link.

@@ -198,6 +198,9 @@ class SimulatedCamera(Strict):
     """From the top of the picture to its bottom. That of a real G1 is 42.5."""
 
 
+G1_CAMERA = {'pitch': 0.831, 'vertical_fov_deg': 42.5, 'rate_hz': 6.0}
+
+
 class RobotEntry(MemberEntry):
     """One robot."""
 
@@ -236,6 +239,9 @@ class RobotEntry(MemberEntry):
     lidar: bool = False
     """In PyBullet, a lidar on `scan` takes the place of its exact sense of `neighbours`. If all
     robots have one, rehearsals simulate it and their camera too."""
+    stock_drivers: bool = False
+    """A G1 [runs FAST-LIO and the RealSense driver](docs/guides/lab.md). Its body node then
+    leaves `odom` to FAST-LIO, and the simulator imitates those drivers."""
     ladders: tuple[str, ...] | None = None
     """Replaces the team's `ladders`; `[]` starts no inference node."""
     sensors: tuple[
@@ -272,6 +278,11 @@ class RobotEntry(MemberEntry):
                 "give the worst robot's value in the team's `body`"
             )
         return self
+
+    @property
+    def simulated_camera(self) -> SimulatedCamera:
+        """Its `camera`. With `stock_drivers`, only the picture's size can differ from a G1's."""
+        return self.camera.model_copy(update=G1_CAMERA) if self.stock_drivers else self.camera
 
     @property
     def amounts(self) -> dict[str, float]:
@@ -682,8 +693,9 @@ class Team(Strict):
         for number, robot in enumerate(self.robots):
             if robot.motion is not None and (flaw := self.motion_of(robot).flaw):
                 yield f'robots[{number}].motion: {flaw}'
-            if robot.walking_states and robot.model != 'unitree_g1':
-                yield f'robots[{number}].walking_states is only for a unitree_g1; remove it'
+            for key in ('walking_states', 'stock_drivers'):
+                if getattr(robot, key) and robot.model != 'unitree_g1':
+                    yield f'robots[{number}].{key} is only for a unitree_g1; remove it'
             for state in sorted(G1_NOT_WALKING.keys() & robot.walking_states):
                 yield (
                     f'robots[{number}].walking_states has {state} ({G1_NOT_WALKING[state]}), in '

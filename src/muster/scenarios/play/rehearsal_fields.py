@@ -69,6 +69,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'gait': _NO_PHYSICS,
         'camera': _NO_PICTURES,
         'lidar': 'a simpler scanner stands in, if all robots have one',
+        'stock_drivers': 'a simpler scanner and camera stand in, if all robots have them',
         'ladders': _NO_MODELS,
         'tier': _NO_PHYSICS,
         'sensors': 'bodies have no drivers',
@@ -116,7 +117,7 @@ def sensors_of(stage: Stage) -> Sensors | None:
     team = stage.team
     if 'sensors' in stage.scenario.model_fields_set:
         return stage.scenario.sensors
-    if not (team.robots and all(one.lidar for one in team.robots)):
+    if not (team.robots and all(one.lidar or one.stock_drivers for one in team.robots)):
         return None
     from muster.models.serving.ladder_file import camera_ladders  # Most teams need no model code.
 
@@ -125,7 +126,7 @@ def sensors_of(stage: Stage) -> Sensors | None:
     ladder = next((one for one in ladders if one.camera and one.camera.neighbours), None)
     if ladder is None:
         return Sensors(scanner=True)
-    lens = robot.camera
+    lens = robot.simulated_camera
     half_width = math.tan(math.radians(lens.vertical_fov_deg) / 2) * lens.width / lens.height
     camera = SimulatedCamera.model_construct(  # PyBullet allows wider ranges than a scenario.
         pitch=lens.pitch,
