@@ -114,7 +114,14 @@ def test_a_file_of_the_wrong_kind_gets_one_sentence(project, given, wanted):
     assert '\n' not in str(caught.value)
 
 
-@pytest.mark.parametrize('job', [(), *(('--job', one) for one in JOBS)])
+def test_the_project_of_a_g1_has_no_mistake_and_no_job_that_needs_hands(tmp_path):
+    assert muster('init', tmp_path / 'lab', '--robot', 'unitree_g1', '--job', 'totes').exit_code
+    assert muster('init', tmp_path / 'lab', '--robot', 'unitree_g1').exit_code == 0
+    checked = muster('check', '--strict', *(tmp_path / 'lab').glob('*.yaml'))
+    assert checked.exit_code == 0, checked.output
+
+
+@pytest.mark.parametrize('job', [(), ('--robot', 'unitree_g1'), *(('--job', x) for x in JOBS)])
 def test_a_new_project_takes_orders_only_from_its_owner_and_its_links(tmp_path, job):
     assert muster('init', tmp_path / 'lab', *job).exit_code == 0
     team = read_yaml(file := tmp_path / 'lab' / 'team.yaml', Team)

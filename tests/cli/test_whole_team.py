@@ -115,6 +115,15 @@ def test_a_robot_walks_by_its_own_process_through_real_faults(muster):
     assert [task['state'] for task in summary['tasks']] == ['DONE', 'DONE']
 
 
+def test_a_g1_does_a_round_among_people_through_the_topics_of_its_stock_drivers(muster):
+    assert muster('init', 'lab', '--robot', 'unitree_g1').returncode == 0
+    result = muster('demo', 'lab/scenario.yaml', '--json', timeout=380)
+    assert result.returncode == 0, result.stdout + result.stderr
+    summary = json.loads(result.stdout)
+    assert [task['state'] for task in summary['tasks']] == ['DONE']
+    assert 0.5 < min(walk['nearest_person_m'] for walk in summary['cameras']) < 2.0
+
+
 @pytest.mark.soak
 def test_a_throttled_robot_borrows_slows_stands_and_recovers(muster, tmp_path):
     result = muster('demo', 'throttled', '--json')

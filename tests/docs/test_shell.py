@@ -43,8 +43,8 @@ NOT_RUN = {
     ),
     r'muster check team.yaml mission': "is run in a job's project by tests/cli",
     r'muster bundle\b': 'fetches hundreds of megabytes',
-    r'source ~/muster_env|mkdir ~/cdds|CYCLONEDDS_HOME=': 'installs muster on a computer',
-    r'muster_robot |python -m muster\.ros\.bodies ': 'needs ROS and robots',
+    r'mkdir ~/cdds|CYCLONEDDS_HOME=': 'installs muster on a computer',
+    r'muster_robot ': 'needs ROS and robots',
     r'pip install .*|pytest |python3 body\.py': 'is run by the tests of its page',
     r'\.venv/bin/python bench/': 'measures for minutes',
 }

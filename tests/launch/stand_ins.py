@@ -72,11 +72,12 @@ class IncludeLaunchDescription(Action):
 
     def visit(self, context):
         """Like the real action, it sets its arguments in the context of the including file."""
-        return _expand(self.path, self.arguments, context)
+        return expand(self.path, self.arguments, context)
 
 
 class ExecuteProcess(Action):
-    def __init__(self, *, cmd, output, additional_env, on_exit=None, prefix='', name=None):
+    def __init__(self, *, cmd, output, additional_env=None, on_exit=None, prefix='', name=None):
+        additional_env = additional_env or {}
         assert all(isinstance(word, str) for word in [*cmd, *additional_env.values()])
         self.cmd, self.environment, self.on_exit = cmd, additional_env, on_exit
         self.prefix = shlex.split(prefix)
@@ -86,7 +87,6 @@ class ExecuteProcess(Action):
 class Node(ExecuteProcess):
     def __init__(self, *, package, executable, arguments=(), namespace='', parameters=(), **rest):
         self.name, self.remappings = rest.pop('name', None), dict(rest.pop('remappings', ()))
-        rest.setdefault('additional_env', {})
         rest['name'] = rest.pop('exec_name', None)
         super().__init__(cmd=[executable_in_package(executable, package), *arguments], **rest)
         self.namespace = namespace
@@ -156,10 +156,10 @@ def installed(monkeypatch):
 
 def processes(name, /, **arguments):
     """The processes that `ros2 launch muster NAME.launch.py` describes, with included files."""
-    return _expand(FOLDER / f'{name}.launch.py', arguments, LaunchContext())
+    return expand(FOLDER / f'{name}.launch.py', arguments, LaunchContext())
 
 
-def _expand(path, arguments, context):
+def expand(path, arguments, context):
     """The processes that any launch file describes."""
     description = runpy.run_path(str(path))['generate_launch_description']()
     vars(context.locals).setdefault('event', SimpleNamespace(launch_description=description))
@@ -172,7 +172,7 @@ class Launch:
 
     def __init__(self, name, /, **arguments):
         self.context = LaunchContext()
-        self.running = _expand(FOLDER / f'{name}.launch.py', arguments, self.context)
+        self.running = expand(FOLDER / f'{name}.launch.py', arguments, self.context)
         self._has_raised = False
 
     @property

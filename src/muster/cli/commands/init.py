@@ -28,13 +28,20 @@ JOBS = ('totes', 'machine', 'round', 'kitting')
 @click.argument('folder', type=UserPath(file_okay=False, path_type=Path))
 @click.option('--name', help="Of the package and the team; by default, the folder's.")
 @click.option('--job', type=click.Choice(JOBS), help='Write a working example of this job.')
+@click.option(
+    '--robot',
+    type=click.Choice(['unitree_g1']),
+    help="Write a round for this robot, with the bring-up of the robot's stock drivers.",
+)
 @json_option
-def init(folder: Path, name: str | None, as_json: bool, job: str | None = None) -> None:
+def init(
+    folder: Path, name: str | None, as_json: bool, job: str | None = None, robot: str | None = None
+) -> None:
     """Write a new project: a team, a world, a scenario and a skill.
 
     The project is a Python package and a ROS 2 package, with a test and a launch file. With --job
-    it has a mission and a guide instead of a skill, and needs no installation. No file that is
-    there already is changed.
+    or --robot it has a mission and a guide instead of a skill, and needs no installation. No file
+    that is there already is changed.
 
     Its keys are in the folder `keys`, which git ignores. This account becomes its first operator.
 
@@ -51,7 +58,13 @@ def init(folder: Path, name: str | None, as_json: bool, job: str | None = None) 
     from muster.sites.writing import write_files
 
     name = _checked(name or re.sub('[^a-z0-9]+', '_', folder.resolve().name.lower()).strip('_'))
-    templates, files = share_folder() / 'config' / (f'jobs/{job}' if job else 'project'), {}
+    if robot and job not in (None, 'round'):
+        raise ConfigurationError(
+            f'the job {job} needs hands, and no stock driver of a {robot} grasps; leave out --job '
+            'or --robot'
+        )
+    kind = f'robot_projects/{robot}' if robot else f'jobs/{job}' if job else 'project'
+    templates, files = share_folder() / 'config' / kind, {}
     for template in sorted(templates.rglob('*.in')):
         parts = template.relative_to(templates).with_suffix('').parts
         path = folder.joinpath(*(name if one == 'package' else one for one in parts))
@@ -70,7 +83,7 @@ def init(folder: Path, name: str | None, as_json: bool, job: str | None = None) 
         return
     quoted = shlex.quote(str(folder.absolute()))
     echo(f'{folder}: the project {name} is written. Next:')
-    echo(f'  cat {quoted}/README.md' if job else f'  pip install -e {quoted}')
+    echo(f'  cat {quoted}/README.md' if job or robot else f'  pip install -e {quoted}')
     echo(f'  muster rehearse {quoted}/scenario.yaml')
 
 
