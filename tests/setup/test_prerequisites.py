@@ -146,7 +146,7 @@ def test_a_python_without_wheels_is_named_once(
     problem = only(find(machine, repository))
     assert problem.what == 'CPython 3.10 to 3.14'
     assert '.'.join(map(str, version)) in problem.found
-    assert 'PYTHON=python3.11' in problem.mend
+    assert 'PYTHON=python3.14' in problem.mend
 
 
 def test_other_pythons_are_named(machine: DoctoredMachine, repository: Path) -> None:

@@ -14,6 +14,7 @@ import subprocess
 import sys
 import venv
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from bootstrap import interpreter, ros_installation
@@ -72,13 +73,23 @@ def executable(path: Path, script: str) -> Path:
     return path
 
 
-def test_a_complete_python_with_wheels_for_all_is_preferred(tmp_path: Path) -> None:
-    executable(tmp_path / 'broken/python3.11', '#!/bin/sh\nexit 1\n')
-    executable(tmp_path / 'whole/python3.10', '#!/bin/sh\nexit 0\n')
-    path = os.pathsep.join([str(tmp_path / 'broken'), str(tmp_path / 'whole')])
-    found = interpreter.find_complete(path, interpreter.WHEELS_FOR_ALL)
-    assert found == str(tmp_path / 'whole/python3.10')
-    assert interpreter.find_complete(str(tmp_path / 'broken'), interpreter.WHEELS_FOR_ALL) is None
+@pytest.mark.parametrize(
+    ('running', 'status', 'chosen'),
+    [((3, 15), 0, '3.14'), ((3, 11), 0, '3.14'), ((3, 15), 1, '3.12')],
+)
+def test_the_newest_complete_python_with_wheels_of_ros_is_preferred(
+    tmp_path, monkeypatch, running, status, chosen
+):
+    for version in ('3.10', '3.12', '3.14', '3.15'):
+        script = f'#!/bin/sh\nexit {status if version == "3.14" else 0}\n'
+        executable(tmp_path / f'python{version}', script)
+    python = SimpleNamespace(version_info=running, prefix='', base_prefix='', executable='python3')
+    monkeypatch.setattr(interpreter, 'sys', python)
+    assert interpreter.choose(str(tmp_path), str(tmp_path)) == str(tmp_path / f'python{chosen}')
+
+
+def test_version_managers_are_told_the_same_python(repository):
+    assert (repository / '.python-version').read_text() == '{}.{}\n'.format(*interpreter.NEWEST)
 
 
 @pytest.mark.parametrize(
@@ -90,7 +101,6 @@ def test_an_unoptimised_python_gives_way_to_a_complete_one_of_the_distribution(
 ):
     name = 'bin/python{}.{}'.format(*sys.version_info)
     system = executable(tmp_path / name, f'#!/bin/sh\nexit {status}\n')
-    monkeypatch.setattr(interpreter, 'WHEELS_FOR_ALL', [sys.version_info[:2]])
     monkeypatch.setattr(interpreter, 'SYSTEM_PREFIX', str(tmp_path))
     monkeypatch.setattr(interpreter.sysconfig, 'get_config_var', lambda name: options)
     assert (interpreter.choose(str(tmp_path), '') == str(system)) == is_replaced

@@ -3,10 +3,9 @@
 
 """Which Python the virtual environment is made from.
 
-The wheels of ROS 2 exist for CPython 3.10 to 3.14, those of PyBullet for 3.10 and 3.11 only: a
-later Python has to compile it, which takes minutes, so an older one on the PATH is preferred as
-long as nothing is built. An environment that exists decides for itself: whichever `python3` is
-first on the PATH today, it stays.
+The wheels of ROS 2 exist for CPython 3.10 to 3.14. The newest of these, which `.python-version`
+names, is preferred to the Python that runs this. An environment that exists decides for itself:
+whichever `python3` is first on the PATH today, it stays.
 
 A Python built without profile-guided optimisation, which is pyenv's default, is much slower. The
 distribution's build of the same version is preferred to it.
@@ -22,8 +21,6 @@ from typing import Optional, Sequence, Tuple
 
 OLDEST = (3, 10)
 NEWEST = (3, 14)
-WHEELS_FOR_ALL = ((3, 11), (3, 10))
-"""Versions for which every dependency comes as a wheel, best first."""
 SYSTEM_PREFIX = '/usr'
 
 COMPLETE = (
@@ -56,15 +53,13 @@ def choose(root: str, path: str) -> Optional[str]:
     environment = os.path.join(root, '.venv', 'bin', 'python')
     if os.path.isdir(os.path.join(root, '.venv', 'setup')) and os.path.exists(environment):
         return os.path.realpath(environment)
-    here = base_executable()
-    if sys.version_info[:2] in WHEELS_FOR_ALL:
-        if is_optimised(sys.base_prefix, sysconfig.get_config_var('CONFIG_ARGS') or ''):
-            return here
-        return find_complete(SYSTEM_PREFIX + '/bin', [sys.version_info[:2]]) or here
-    found = find_complete(path, WHEELS_FOR_ALL)
-    if found is None and is_supported(sys.version_info[:2]):
-        return here
-    return found or find_complete(path, [(3, minor) for minor in range(12, NEWEST[1] + 1)])
+    here, version = base_executable(), sys.version_info[:2]
+    if not is_supported(version):
+        return find_complete(path, [(3, minor) for minor in range(NEWEST[1], OLDEST[1] - 1, -1)])
+    newest = find_complete(path, [NEWEST]) if version != NEWEST else None
+    if newest or is_optimised(sys.base_prefix, sysconfig.get_config_var('CONFIG_ARGS') or ''):
+        return newest or here
+    return find_complete(SYSTEM_PREFIX + '/bin', [version]) or here
 
 
 def base_executable() -> str:

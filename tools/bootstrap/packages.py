@@ -7,6 +7,9 @@ pip installs uv, and uv the rest: it takes seconds where pip takes a minute. Eve
 against the hash in the lock, and nothing outside the lock is installed. uv does not read pip's
 configuration, so the index, certificates and proxy that are set for pip are handed on to it. Where
 uv fails for whatever reason, pip does the work.
+
+PyBullet has wheels only up to Python 3.11. Later ones compile it, once for each user. That is done
+beside the locked NumPy, without which it returns pictures as slow tuples.
 """
 
 from __future__ import annotations
@@ -21,8 +24,10 @@ from bootstrap.command import CommandFailedError, Runner
 from bootstrap.environment import half_filled
 from bootstrap.stage import Stage
 
-LOCKED = ('--no-deps', '--require-hashes')
+LOCKED = ('--no-deps', '--require-hashes', '--no-build-isolation')
 """The lock is complete; and the dependencies of the robots' packages must stay out."""
+FIRST = ('uv', 'numpy', 'setuptools')
+"""They install and build the others."""
 FILES = tuple(f'--requirement={name}' for name in lock.FILES)
 
 UV_NAMES = {
@@ -46,6 +51,9 @@ SECTIONS = ('global.', 'install.', ':env:.')
 
 def install(clone: Clone, runner: Runner) -> None:
     half_filled(clone).touch()
+    requirements = clone.state / 'first.txt'
+    requirements.write_text(lock.select(lock.read(str(clone.root)), FIRST))
+    pip(clone, runner, *LOCKED, f'--requirement={requirements}')
     try:
         install_with_uv(clone, runner)
     except CommandFailedError as error:
@@ -55,9 +63,6 @@ def install(clone: Clone, runner: Runner) -> None:
 
 
 def install_with_uv(clone: Clone, runner: Runner) -> None:
-    requirement = clone.state / 'uv.txt'
-    requirement.write_text(lock.select(lock.read(str(clone.root)), ['uv']))
-    pip(clone, runner, *LOCKED, f'--requirement={requirement}')
     configuration = uv_variables(pip_configuration(clone, runner).splitlines())
     runner.run(
         [
@@ -109,7 +114,7 @@ def inputs(clone: Clone) -> str:
 
 STAGE = Stage(
     name='packages',
-    doing='Installing the locked packages: ROS 2, PyBullet and others',
+    doing='Installing the locked packages: ROS 2, PyBullet (compiled at first) and others',
     act=install,
     inputs=inputs,
     after=('environment',),

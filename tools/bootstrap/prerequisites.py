@@ -106,13 +106,13 @@ def check_python(machine: Machine, root: str) -> Optional[Problem]:
     if interpreter.is_supported(machine.version) and is_cpython:
         return None
     kind = machine.implementation if machine.has_gil else 'free-threaded ' + machine.implementation
-    apt_packages = 'python3.11 python3.11-venv python3.11-dev'
-    packages = apt_packages if machine.which('apt-get') else 'python3.11'
+    newest = 'python{}.{}'.format(*interpreter.NEWEST)
+    packages = f'{newest} {newest}-venv {newest}-dev' if machine.which('apt-get') else newest
     return Problem(
         wanted,
         '{} is {} {}'.format(machine.executable, kind, '.'.join(map(str, machine.version))),
-        f'{install(machine, packages)}, then `make setup PYTHON=python3.11` (any of these '
-        'versions does; 3.11 has wheels for everything)',
+        f'{install(machine, packages)}, then `make setup PYTHON={newest}` (any of these '
+        'versions does)',
         packages,
     )
 
