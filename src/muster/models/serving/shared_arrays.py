@@ -6,6 +6,7 @@ pickled, a short array takes four times as long, and a picture more."""
 
 from __future__ import annotations
 
+import ctypes
 import math
 import mmap
 import os
@@ -19,6 +20,7 @@ Layout = tuple[tuple[str, tuple[int, ...]], ...]
 """Type and shape of each array. Whoever reads must have heard it from who wrote."""
 ALIGNED = 64
 """[bytes] Each array begins at a multiple of it."""
+MFD_CLOEXEC = 1
 Forms = list[tuple[np.dtype[Any], tuple[int, ...]]]
 """A layout within one process."""
 
@@ -48,7 +50,7 @@ class SharedArrays:
 
     def __init__(self, descriptor: int | None = None) -> None:
         if descriptor is None:
-            descriptor = os.memfd_create('muster')
+            descriptor = _anonymous_memory()
         self._file = os.fdopen(descriptor, 'r+b', buffering=0)
         self._layout: Layout = ()
         self._forms: Forms = []
@@ -96,3 +98,11 @@ class SharedArrays:
             for (kind, shape), begin in zip(layout, begins, strict=True)
         )
         self._layout = layout
+
+
+def _anonymous_memory() -> int:
+    """The Pythons of conda and uv lack `os.memfd_create`, being built for an older C library."""
+    descriptor: int = ctypes.CDLL(None, use_errno=True).memfd_create(b'muster', MFD_CLOEXEC)
+    if descriptor < 0:
+        raise OSError(number := ctypes.get_errno(), os.strerror(number))
+    return descriptor
