@@ -10,8 +10,11 @@ import pytest
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.task import Task
 from muster.core.loads import Access, named_load, split_hint, with_access
+from muster.core.operations.stations import values_flaw
 from muster.core.parameters import MOST_LEVELS, read_parameters, with_parameters
 from muster.core.types import Stop, TaskSpec
+from muster.execution.results import result_flaw
+from muster.execution.skills import Result
 
 from .plant import done, move, plant
 
@@ -51,3 +54,9 @@ def test_parameters_that_cannot_be_read_pass_unchanged(text):
     spec = TaskSpec(kind='pick', parameters=text)
     assert with_parameters(text, {'force': 3}) == with_access(text, Access(source='a')) == text
     assert split_hint(spec) == (spec, None)
+
+
+def test_values_that_only_a_newer_python_could_read_are_refused():
+    values = {'deep': json.loads('[' * MOST_LEVELS + ']' * MOST_LEVELS)}
+    assert values_flaw(values) and result_flaw(Result(values))
+    assert not values_flaw({'deep': [[[1]]]})

@@ -14,15 +14,17 @@ from typing import Any
 MOST_LEVELS = 900
 """Parameters that are nested more deeply are passed on as text. Whether Python can parse them
 depends on the depth of its stack, which differs between callers and between replicas."""
+ACCEPTED_LEVELS = 990
+"""Deeper parameters are refused. Only Pythons before 3.12 would refuse them by themselves."""
 _NOT_A_BRACKET = re.compile(r'"(?:[^"\\]|\\.)*"|[^"\[\]{}]+')
 
 
-def is_too_deep(parameters: str) -> bool:
-    """Whether lists and objects are nested more than `MOST_LEVELS` deep."""
-    if parameters.count('{') + parameters.count('[') <= MOST_LEVELS:
+def is_too_deep(parameters: str, levels: int = MOST_LEVELS) -> bool:
+    """Whether lists and objects are nested more than so many levels deep."""
+    if parameters.count('{') + parameters.count('[') <= levels:
         return False
     brackets = _NOT_A_BRACKET.sub('', parameters)
-    return max(accumulate(1 if one in '[{' else -1 for one in brackets), default=0) > MOST_LEVELS
+    return max(accumulate(1 if one in '[{' else -1 for one in brackets), default=0) > levels
 
 
 def read_parameters(parameters: str) -> dict[str, Any] | None:

@@ -24,6 +24,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.events import SkillEnded
+from muster.core.parameters import MOST_LEVELS, is_too_deep
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import Outcome, TaskId, TaskResult
 
@@ -55,6 +56,8 @@ def result_flaw(result: object) -> str:
         json.loads(text, parse_int=_small_integer)
     except (TypeError, ValueError, RecursionError) as error:
         return f'values that JSON cannot hold: {error}'
+    if is_too_deep(text):
+        return f'values that are nested over {MOST_LEVELS} levels deep'
     if size > MOST_VALUE_BYTES:
         return f'values of {size:,} bytes, but {MOST_VALUE_BYTES:,} is the most: use a file'
     for name, data in result.files.items():

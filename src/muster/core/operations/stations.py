@@ -10,6 +10,7 @@ from typing import Any
 
 from muster.core import types
 from muster.core.operations.row import Cli, Http, Operation, Role, Team
+from muster.core.parameters import MOST_LEVELS, is_too_deep
 
 MOST_VALUE_BYTES, MOST_TEXT = 2048, 300
 LONGEST_VALID_S = 1e7
@@ -19,9 +20,11 @@ VALUES_OPTION = {'values': ('--values', 'JSON', 'Values by name, as a JSON objec
 def values_flaw(values: dict[str, Any] | None, text: str = '') -> str:
     """Say why reported values, or the text beside them, cannot be recorded; empty if they can."""
     try:
-        size = len(json.dumps(values, allow_nan=False))
+        size = len(encoded := json.dumps(values, allow_nan=False))
     except (TypeError, ValueError, RecursionError) as error:
         return f'values: JSON cannot hold them ({error}); leave those out'
+    if is_too_deep(encoded):
+        return f'values: they are nested over {MOST_LEVELS} levels deep; flatten them'
     if size > MOST_VALUE_BYTES:
         return f'values: {size:,} bytes, but {MOST_VALUE_BYTES:,} is the most; report fewer'
     return f'the text has more than {MOST_TEXT} characters; shorten it' * (len(text) > MOST_TEXT)

@@ -75,6 +75,7 @@ class SpooledMapping(Mapping[str, Value]):
         self._decode = msgspec.msgpack.Decoder(kind).decode
         self._database = sqlite3.connect('', check_same_thread=False)  # a temporary file
         weakref.finalize(self, self._database.close)
+        weakref.finalize(self, self._database.close)
         rows = ((len(key), key, msgspec.msgpack.encode(value)) for key, value in pairs)
         try:
             with self._database as database:

@@ -10,6 +10,7 @@ SQL, and `record` holds the whole record as JSON.
 from __future__ import annotations
 
 import sqlite3
+import weakref
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
@@ -162,6 +163,8 @@ class ArchiveFile:
         with self._errors():
             _refuse_newer(path, user_version(path))
             self._db = sqlite3.connect(path, check_same_thread=path != IN_MEMORY)
+        if path == IN_MEMORY:  # A simulated member's lasts for as long as anybody may read it.
+            weakref.finalize(self, self._db.close)
         try:
             with self._errors():
                 self._migrate()

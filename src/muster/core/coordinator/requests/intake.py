@@ -39,6 +39,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
 from muster.core.loads import with_default_transfers
 from muster.core.missions import CHARGE, from_step, step_spec
+from muster.core.parameters import ACCEPTED_LEVELS, is_too_deep
 from muster.core.services.learning.types.corrections import STATED, Corrections
 from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.step_checks import NESTED_FOLLOW_UPS, has_follow_ups
@@ -284,6 +285,9 @@ def _shortest_way_m(spec: TaskSpec, config: CoordinatorConfig) -> float:
 
 def _parameters(spec: TaskSpec) -> Iterator[str]:
     if not spec.parameters:
+        return
+    if is_too_deep(spec.parameters, ACCEPTED_LEVELS):
+        yield f'parameters: not a JSON object: it is nested over {ACCEPTED_LEVELS} levels deep'
         return
     try:
         _JSON_OBJECT.decode(spec.parameters)
