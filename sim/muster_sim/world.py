@@ -515,12 +515,13 @@ class World:
     def _notice_falls(self) -> None:
         robots, is_down = self.robots, self.is_down
         is_low = robots.position[:, 2] - robots.ground < robots.fallen_height
-        for robot in np.flatnonzero((is_low | (robots.turn[:, 2, 2] < FALLEN_TILT)) & ~is_down):
+        has_fallen = is_low | (robots.turn[:, 2, 2] < FALLEN_TILT)
+        for robot in np.flatnonzero(has_fallen & ~is_down).tolist():
             self._fallen_s[robot] = self.time_s
-            self._happen(int(robot), 'fell')
-            name = self.hands.drop(int(robot)) or self.beams.drop(int(robot))
+            self._happen(robot, 'fell')
+            name = self.hands.drop(robot) or self.beams.drop(robot)
             if name:
-                self._happen(int(robot), 'drops', name)
+                self._happen(robot, 'drops', name)
         if self.hoist_after_s <= 0.0 or not is_down.any():
             return
         for robot in np.flatnonzero(self.time_s - self._fallen_s >= self.hoist_after_s).tolist():

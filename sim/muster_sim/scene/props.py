@@ -76,10 +76,10 @@ class Props:
             self._put(body, at.tolist(), turn.tolist())
         for body, (x, y, yaw) in zip(self.people, people.tolist(), strict=True):
             self._put(body, (x, y, MIDDLE_M), rotations.upright(yaw).tolist())
-        for body, *door in zip(
+        for body, leaf, opened, is_automatic in zip(
             self.doors, self._leaves, doors.tolist(), self._automatic, strict=True
         ):
-            self._put(body, *leaf_pose(*door))
+            self._put(body, *leaf_pose(leaf, opened, is_automatic))
         points = obstacles[np.isfinite(obstacles).all(axis=1)].tolist()
         for body, (x, y) in zip(self._crates, points, strict=False):
             self._put(body, (x, y, CRATE_M[2] / 2), UPRIGHT)

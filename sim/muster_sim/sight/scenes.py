@@ -192,7 +192,8 @@ def _snapshot(**known: Any) -> Snapshot:
         for one in fields(Snapshot)
         if one.name in others and one.default_factory is MISSING
     }
-    return Snapshot(**(unknown | {'time_s': 0.0} | known))
+    unknown['time_s'] = 0.0
+    return Snapshot(**(unknown | known))
 
 
 def _things(picture: Picture, bodies: NDArray[np.int32], kinds: dict[int, int]) -> Iterator[Seen]:

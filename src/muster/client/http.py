@@ -300,8 +300,8 @@ class HttpTransport:
         if is_stopped:
             calls = [asyncio.create_task(attempt(url)) for url in self._urls]
             try:
-                for call in asyncio.as_completed(calls):
-                    if await call:
+                for outcome in asyncio.as_completed(calls):
+                    if await outcome:
                         break
             finally:
                 for call in calls:

@@ -241,7 +241,7 @@ def _auction(times: Coordination, allocation: Allocation) -> AuctionConfig:
 
 
 def _motion(motion: Motion) -> MotionProfile:
-    return MotionProfile(**motion.model_dump() | {'charge_w': motion.dock_w})
+    return MotionProfile(**motion.model_dump(exclude={'charge_w'}), charge_w=motion.dock_w)
 
 
 def _most_loads(team: Team) -> int:

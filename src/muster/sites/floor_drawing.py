@@ -27,7 +27,7 @@ def draw_floor(seen: Sequence[complex], shown: Sequence[complex] = ()) -> tuple[
     for y in np.linspace(SIDE_M, -SIDE_M, round(2 * SIDE_M * ROWS_PER_M) + 1):
         marks = np.full(len(xs), ' ')
         for corners, mark in ((shown, '.'), (seen, '#')):
-            marks[inside(np.array(corners, complex), xs + 1j * y)] = mark
+            marks[inside(np.array(corners, complex), np.asarray(xs + 1j * y, complex))] = mark
         marks[(xs == 0.0) & (y == 0.0)] = 'R'
         if (marks != ' ').any():
             lines.append(f'{y:+.1f} m |{"".join(marks)}'.rstrip())

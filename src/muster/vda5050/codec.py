@@ -43,7 +43,7 @@ _OF_ALL: dict[str, type[Message]] = {
     'connection': ConnectionState,
     'factsheet': Sheet,
 }
-_OF_WATCHED = _OF_ALL | {'visualization': Visualization, 'order': Order}
+_OF_WATCHED: dict[str, type[Message]] = {**_OF_ALL, 'visualization': Visualization, 'order': Order}
 
 
 class Publication(NamedTuple):

@@ -46,9 +46,9 @@ def read_tasks(
     `errors` gets the reason of each robot whose archive could not be read to its end.
     """
     ids = wanted.task_ids
-    fields = msgspec.structs.asdict(wanted)
+    query = Query(**msgspec.structs.asdict(wanted))
     queries = [
-        Query(**fields | {'task_ids': ids[start : start + MOST_ROWS]})
+        msgspec.structs.replace(query, task_ids=ids[start : start + MOST_ROWS])
         for start in range(0, max(len(ids), 1), MOST_ROWS)
     ]
     merged: dict[TaskId, Task] = {}

@@ -443,10 +443,10 @@ def _of_tasks(
     table = dict(
         zip(_COLUMNS, np.array(rows, dtype=np.float64).reshape(-1, len(_COLUMNS)).T, strict=True)
     )
-    start, outside = table.pop('start') - now.at, table.pop('outside')
+    start, outsides = table.pop('start') - now.at, table.pop('outside')
     is_awaited = table.pop('is_awaited') > 0.0
     table['earliest'] = np.where(is_awaited, np.maximum(start, 0.0), 0.0)
-    table['depart_after'] = np.where(is_awaited, 0.0, np.maximum(start, outside))
+    table['depart_after'] = np.where(is_awaited, 0.0, np.maximum(start, outsides))
     table['deadline'] = table['deadline'] - now.at
     if now.place_free:
         table['place_free'] = np.array([now.place_free.get(task_id, 0.0) for task_id, _ in slots])

@@ -79,8 +79,8 @@ def priority_factors(ranks: Sequence[int]) -> NDArray[np.float64]:
     is_priority = np.diff(levels // queues.AGES) > 0
     steps = np.where(
         is_priority,
-        SPREAD ** (1 / max(is_priority.sum(), 1)),
-        AGE_SPREAD ** (1 / max((~is_priority).sum(), 1)),
+        SPREAD ** (1 / max(int(is_priority.sum()), 1)),
+        AGE_SPREAD ** (1 / max(int((~is_priority).sum()), 1)),
     )
     return np.cumprod([1.0, *np.minimum(steps, STEP)], dtype=np.float64)[index]
 

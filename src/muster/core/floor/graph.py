@@ -149,7 +149,7 @@ class FloorGraph:
         firsts = np.searchsorted(self._tails[order], np.arange(len(points) + 1))
         begins, arcs, heads = (one.astype(np.int32) for one in (firsts, order, self._heads))
         self.network = Network(points, begins, arcs, heads, self._moves.clear_m)
-        self._tree = scipy.spatial.KDTree(as_xy((self._a + self._b) / 2))
+        self._tree = scipy.spatial.KDTree(as_xy(np.asarray((self._a + self._b) / 2, complex)))
         self._spot_tree = scipy.spatial.KDTree(as_xy(points))
         self.conflicts = lru_cache(8192)(self._conflicts)
         """The keys of the moves and spots within a distance of a segment."""
@@ -378,7 +378,7 @@ class FloorGraph:
         ):
             numbers, points = self.spots_on(level)
             costs[numbers[region.distances(points) <= RADIO_MARGIN_M]] = NEVER_S
-        return costs
+        return np.asarray(costs)
 
     @cached_property
     def to_rest_s(self) -> Floats:

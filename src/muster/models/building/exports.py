@@ -82,7 +82,8 @@ def read_pipeline(options: BuildOptions) -> PipelineSettings:
         preprocess['resize'] = 'stretch'
     try:
         preprocess |= {key: yaml.safe_load(value) for key, value in options.preprocess.items()}
-        entry = PreprocessEntry(**preprocess | ({'size': options.size} if options.size else {}))
+        preprocess |= {'size': options.size} if options.size else {}
+        entry = PreprocessEntry(**preprocess)
     except (ValidationError, yaml.YAMLError) as error:
         why = first_mistake(error) if isinstance(error, ValidationError) else 'a value is not YAML'
         raise ConfigurationError(

@@ -861,7 +861,8 @@ def with_models(team: Team, path: Path) -> Team:
         decelerations.append(model.deceleration)
         size = model.model_dump(include={'radius_m', 'height_m'}, exclude_none=True)
         size |= robot.body.model_dump(exclude_unset=True) if robot.body else {}
-        motion = model.model_dump(include={'battery_j'}, exclude_none=True) | robot.own_motion
+        motion = model.model_dump(include={'battery_j'}, exclude_none=True)
+        motion |= robot.own_motion
         own = {'model': str(found), 'body': BodyBounds(**size), 'motion': Motion(**motion)}
         robots[number] = robot.model_copy(update=own)
     body, stated = team.body, [one for one in decelerations if one is not None]
