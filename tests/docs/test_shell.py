@@ -38,7 +38,7 @@ NOT_RUN = {
     r'muster completion fish|.*\(muster completion zsh': 'is for other shells',
     r'muster_(inference|sim) |ros2 |.*\bcolcon build|source install/': 'needs ROS and robots',
     r'make |micromamba |pre-commit |cd muster|source \.venv': 'prepares a clone',
-    r'sudo |rosdep |source /opt/|python3 -m venv |muster prepare|MUSTER_(SETUP|TEAM|ARGS)=': (
+    r'sudo |rosdep |source /opt/|python3\S* -m venv |muster prepare|MUSTER_(SETUP|TEAM|ARGS)=': (
         'installs muster on a computer'
     ),
     r'muster check team.yaml mission': "is run in a job's project by tests/cli",
