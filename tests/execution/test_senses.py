@@ -240,6 +240,17 @@ def with_camera():
     return robot
 
 
+@pytest.mark.parametrize('has_pictures', [True, False])
+def test_only_a_failed_camera_is_blamed_while_the_robot_has_no_pose(has_pictures):
+    robot = Robot()
+    robot.seen.expect_camera(3.0, has_neighbours=True, has_sightings=False)
+    robot.drivers.clear()
+    if has_pictures:
+        robot.drivers['camera'] = lambda: robot.seen.hear_camera(picture(), robot.now)
+    assert robot.walked(40) == 0
+    assert bool(robot.alerts.get('sensor_failed')) != has_pictures
+
+
 def test_a_person_is_placed_by_where_the_robot_was_and_remembered_beside_it():
     robot = with_camera()
     robot.seen.hear_camera(picture(5 + 0j, 1 + 1j), robot.now - 2.0)

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
+import rclpy
 from geometry_msgs.msg import PoseWithCovarianceStamped, Twist
 from lone_body import Body
 from muster_msgs.msg import Stop, TaskRequest, TaskSpec
@@ -263,7 +264,9 @@ def test_large_clouds_are_taken_reliably_and_a_best_effort_driver_is_heard_too(w
 
 
 @pytest.mark.parametrize('gives_pose', [True, False])
-def test_a_body_node_leaves_the_pose_to_a_localiser(wire, gives_pose):
+def test_a_body_node_leaves_the_pose_to_a_localiser(domain, request, gives_pose):
+    rclpy.init()
+    request.addfinalizer(rclpy.shutdown)
     node = BodyNode('r1', Pose2D(0.0, 0.0), 0.3, gives_pose=gives_pose)
     topics = {one.topic_name for one in node.publishers}
     node.destroy_node()

@@ -86,6 +86,8 @@ class Detections:
         self._sight_age, self._sight_max_age_s, self._sight_at = StampAge(), 0.0, -math.inf
         self._cameras: dict[str, LimitedSource] = {}
         """By the name of their watch."""
+        self._unplaced_at: dict[str, float] = {}
+        """When each of them last had a result that only the lack of a pose made useless."""
         self._driver: LimitedSource | None = None
         """That of `people`, if it does not see all round."""
         self._senders: dict[str, Senders] = {}
@@ -241,7 +243,10 @@ class Detections:
         name, now, odometry = _camera_name(reading.source), self._setup.time(), self._odometry
         places = [x.at + (x.farthest or 0j) for x in reading.people]
         is_finite = cmath.isfinite(sum((*places, *reading.floor, reading.eye)))
-        if not (name in self._cameras and odometry.was_heard and is_finite):
+        if not (name in self._cameras and is_finite):
+            return
+        if not odometry.was_heard:
+            self._unplaced_at[name] = now
             return
         camera, watch = self._cameras[name], self.watches[name]
         if not watch.hear(reading, now, stamp_s, odometry.clocks(now), sent_s):
@@ -426,7 +431,9 @@ class Detections:
     @property
     def outage(self) -> str:
         """The same for an alert, which also tells of a camera ladder that is still waited for."""
-        failures = '; '.join(map(self._problem_of, self.failed(GRACE_S)))
+        now = self._setup.time()
+        sound = {x for x, at in self._unplaced_at.items() if now - at < self.watches[x].max_age_s}
+        failures = '; '.join(self._problem_of(x) for x in self.failed(GRACE_S) if x not in sound)
         is_held_up = self._setup.time() - self._held_up_since > GRACE_S
         return failures or (self._no_floor_ahead if is_held_up else '')
 

@@ -18,6 +18,8 @@ from muster.core import formats
 from muster.core.types import Pose2D
 from muster.execution.safeguards.pose_check import Shift
 
+NOT_LOCALISED = 'not localised'
+"""Begins the reason of a robot whose odometry arrives, but has no place in the map."""
 GAP_S, GAP_M = 2.0, 1.0
 """A fix ends if the odometry is silent for so long [s], and has moved so far [m] meanwhile. The
 robot has then probably been restarted."""

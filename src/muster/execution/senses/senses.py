@@ -15,7 +15,7 @@ from muster.execution.policy_link import PolicyLink
 from muster.execution.senses.battery import BatteryGauge
 from muster.execution.senses.detections import CAMERA_GRACE_S, Detections
 from muster.execution.senses.inputs import BATTERY, INFERENCE, IS_HOLDING, OBJECTS, Setup
-from muster.execution.senses.locator import Locator
+from muster.execution.senses.locator import NOT_LOCALISED, Locator
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.posture import Posture
 from muster.execution.senses.ranges import RangeInputs
@@ -150,7 +150,7 @@ class Senses:
         locator, odometry = self.locator, self.odometry
         if pose is not None and (pose := locator.place(pose, variance, frame)) is None:
             remedy = 'or say where the robot stands with `muster locate`'
-            odometry.problem = f'not localised: {problem}; {remedy}'
+            odometry.problem = f'{NOT_LOCALISED}: {problem}; {remedy}'
             return
         if level := locator.restored_level:
             locator.restored_level = ''

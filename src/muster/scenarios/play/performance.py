@@ -206,6 +206,7 @@ def _facts(performance: Performance, stage: Stage, scenario: Scenario) -> RunFac
         schedule_capacity=stage.team.coordination.schedule_capacity,
         reaward_s=reaward_s,
         award_s=award_s,
+        has_stock_drivers=all(one.stock_drivers for one in stage.team.robots),
     )
 
 

@@ -66,6 +66,8 @@ class RunFacts(msgspec.Struct, frozen=True, kw_only=True):
     schedule_capacity: int
     reaward_s: float
     award_s: float
+    has_stock_drivers: bool = False
+    """All robots have."""
 
     @property
     def bounds(self) -> ProgressBounds:
@@ -205,6 +207,8 @@ def summarise(history: History) -> RunSummary:
     )
     cameras = _decoded(history, CameraWalk, CAMERA_JUDGED)
     by_camera = ' Those with a camera ladder for people recognised them only by that.'
+    stock = 'The robots had only the pose, clouds and pictures of the stock drivers of a G1.'
+    sensed = stock if facts.has_stock_drivers else SENSORS.describe()
     summary = RunSummary(
         facts=facts,
         lasted_s=end - start,
@@ -218,7 +222,7 @@ def summarise(history: History) -> RunSummary:
         missed_deadlines=tuple(key for key in sorted(ledger) if ledger[key].misses_deadline(end)),
         fallbacks=fallbacks_in(history),
         cameras=cameras,
-        sensed=SENSORS.describe() + by_camera * any(one.guards for one in cameras),
+        sensed=sensed + by_camera * any(one.guards for one in cameras),
         shortcomings=(),
     )
     return msgspec.structs.replace(summary, shortcomings=tuple(_shortcomings(history, summary)))

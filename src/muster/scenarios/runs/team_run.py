@@ -25,6 +25,7 @@ from muster.core.types import ConfigurationError, RobotId, TaskSpec
 from muster.dashboard.recorder import Recorder
 from muster.dashboard.resources import ResourceObserver
 from muster.dashboard.server.port import is_listening
+from muster.execution.senses.locator import NOT_LOCALISED
 from muster.invariants.record import PROCESS_EXITED, PROCESS_GIVEN_UP, PROCESS_STARTED
 from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.team_file import Team
@@ -254,7 +255,13 @@ class TeamRun:
             return 'the simulator does not tell the time'
         if team is None or not team.has_quorum:
             return 'no robot leads'
-        robots = (one for one in team.robots if not one.is_witness)
+        # As on a real G1, somebody has yet to say where a robot with stock drivers stands.
+        stock = {one.name for one in self.plan.team.robots if one.stock_drivers}
+        robots = (
+            one
+            for one in team.robots
+            if not (one.is_witness or (one.robot in stock and NOT_LOCALISED in one.unfit_reason))
+        )
         unfit = {one.robot: one.unfit_reason or 'silent' for one in robots if not one.is_fit}
         missing = {*self.plan.team.member_names} - self.alive
         unfit.update(dict.fromkeys(missing, 'not heard by the leader'))
