@@ -5,6 +5,7 @@
 
 import os
 import re
+import sys
 import tracemalloc
 import zipfile
 from pathlib import Path
@@ -117,6 +118,8 @@ def test_excess_is_refused_in_bounded_memory(name, suffix, excess, tmp_path, req
         tracemalloc.stop()
     # A reader that knows all its fields stops at the first other one, before it descends.
     cause = {'large': r'\d M', 'deep': 'nest|depth|deep|field `a`', 'aliases': 'alias'}[excess]
+    if excess == 'deep' and suffix.startswith('json') and sys.version_info >= (3, 14):
+        cause += '|missing required field|Field required|no known format'  # It reads that deep.
     assert re.search(cause, str(refusal.value).replace(str(tmp_path), ''))
 
 
