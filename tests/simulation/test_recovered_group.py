@@ -61,5 +61,7 @@ def test_former_voters_give_up_their_votes_and_work_under_the_recovered_group(mo
     assert leaders() == [name]
     run.agenda.run(40.0)
     assert leaders() == [name]
+    replicas = [one.host.replicas.get(top.name) for one in run.robots.values()]
     assert survivor.host.replicas[top.name].ledger.recoveries
+    assert all(one.has_left or one.ledger.recoveries for one in replicas if one is not None)
     assert all(one.host.coordinator.has_lease(one.now().steady) for one in run.robots.values())

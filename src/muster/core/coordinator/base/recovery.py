@@ -19,6 +19,7 @@ from muster.core.membership.admission import Farewell
 from muster.core.raft.log import encode_membership
 from muster.core.raft.membership import Membership
 from muster.core.raft.messages import Append, Entry, EntryKind, HardState, SnapshotChunk, Vote
+from muster.core.raft.node import RaftNode
 from muster.core.types import ProtocolError, RobotId
 
 TERMS_PER_S = 1000
@@ -45,6 +46,24 @@ def recovery_in(records: Iterable[object]) -> RecoverTeam | None:
                 command = decode_command(entry.data)
                 found = command if isinstance(command, RecoverTeam) else found
     return found
+
+
+def is_of_other_history(message: object, raft: RaftNode) -> bool:
+    """Whether a current leader has an entry of a later term where this member has committed one.
+
+    Only a recovery makes such a log. A follower that went on without it sends nothing that would
+    be turned away, so it has to notice this itself when the recovered group takes it in again.
+    """
+    if not isinstance(message, Append | SnapshotChunk) or message.term < raft.term:
+        return False  # A former leader may have entries that were never committed.
+    committed = raft.commit_index
+    if isinstance(message, SnapshotChunk):
+        index, term = message.index, message.snapshot_term
+    elif overlap := message.entries[: max(committed - message.prev_index, 0)]:
+        index, term = overlap[-1].index, overlap[-1].term
+    else:
+        index, term = message.prev_index, message.prev_term
+    return index <= committed and term > raft.log.term_at(committed)
 
 
 def farewell_to(

@@ -30,7 +30,7 @@ from muster.core.coordinator.base.log_identity import (
     draw_mark,
 )
 from muster.core.coordinator.base.outbox import Outbox
-from muster.core.coordinator.base.recovery import farewell_to, recovery_in
+from muster.core.coordinator.base.recovery import farewell_to, is_of_other_history, recovery_in
 from muster.core.coordinator.base.wire import RaftMessage
 from muster.core.ledger.commands import (
     Command,
@@ -413,6 +413,9 @@ class Replica:
         if self.doubt is not None:
             if now.steady - self.doubt.since >= DOUBT_S:
                 self._start_over(self.doubt, now)
+            return False
+        if is_of_other_history(message, self.raft):
+            self.part(f'the team has gone on with {sender} from an older state (`muster recover`)')
             return False
         if not isinstance(message, _WITH_KNOWN_LOG) or message.known is None:
             return True
