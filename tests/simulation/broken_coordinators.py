@@ -35,7 +35,7 @@ Break: TypeAlias = Callable[[Patch], None]
 def releases_too_early(patch: Patch) -> None:
     """The leader takes work away while its robot may still be at it."""
     patch.setattr(MembershipConfig, 'release_wait_s', property(lambda self: 1.0))
-    patch.setattr(Accord, 'lease_of', lambda self, robot: 1.0)
+    patch.setattr(Accord, 'lease_of', lambda self, robot, stopping_s=0.0: 1.0)
 
 
 def forgets_former_leaders(patch: Patch) -> None:
