@@ -53,6 +53,8 @@ DEPTH_PIXELS, DEPTH_VIEW_DEG, DEPTH_RANGE_M = (80, 45), (87.0, 58.0), (0.28, 6.0
 """480 by 270 pixels, after the driver's decimation by 6."""
 LIDAR_NOISE_M, DEPTH_NOISE = 0.02, 0.004
 """Standard deviations. That of the depth is in metres at 1 m, and grows with its square."""
+FLOOR_M = 0.05
+"""[m] above the floor at which Bullet is left out, which halves its time."""
 ROBOT_M = 0.66
 """[m] Half of a robot's height."""
 
@@ -108,11 +110,14 @@ class G1Head:
         """The multiple of each ray at which it ends; NaN outside the reach."""
         self._place(robot, state)
         pose, (near, far) = pose_of(mount, state, robot), reach
-        ends = pose[:3, 3] + far * rays @ pose[:3, :3].T
-        hits = pybullet.rayTestBatch(
-            [pose[:3, 3].tolist()] * len(rays), ends.tolist(), physicsClientId=self._engine.client
-        )
-        lengths = far * np.array([hit[2] for hit in hits])
+        eye, ways = pose[:3, 3], rays @ pose[:3, :3].T
+        falls = np.maximum(-ways[:, 2], 1e-9)
+        cast = np.clip((eye[2] - FLOOR_M) / falls, 0.0, far)
+        ends = (eye + cast[:, np.newaxis] * ways).tolist()
+        client = self._engine.client
+        hits = pybullet.rayTestBatch([eye.tolist()] * len(rays), ends, physicsClientId=client)
+        shares = np.array([hit[2] for hit in hits])
+        lengths = np.where(shares < 1.0, shares * cast, eye[2] / falls)
         return np.where((lengths > near) & (lengths < far), lengths, np.nan)
 
     def _place(self, robot: int, state: Snapshot) -> None:
