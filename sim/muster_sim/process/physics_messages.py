@@ -13,6 +13,7 @@ from numpy.typing import NDArray
 
 from muster_sim.events import Event
 from muster_sim.requests import Moment, Request
+from muster_sim.sensors.g1_head import Cloud
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 from muster_sim.verdict import Verdict
@@ -130,6 +131,7 @@ class Frame:
     events: tuple[Event, ...] = ()
     is_put_back: bool = False
     """The world was put back to another moment since the last frame."""
+    clouds: tuple[Cloud, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -34,6 +34,7 @@ from muster_sim.process.physics_messages import (
     Step,
     UseBuilding,
 )
+from muster_sim.sensors.g1_head import G1Clouds
 from muster_sim.simulation_setup import COMMAND_TIMEOUT_S, FLEET
 from muster_sim.timeline import Timeline
 from muster_sim.world import World
@@ -52,6 +53,8 @@ def serve(connection: Connection) -> None:
     timeline = Timeline(world)
     pace = Pace(start.rate, time.monotonic)
     with_joints = len(start.setup.robots) <= FLEET
+    has_clouds = with_joints and any(one.has_stock_drivers for one in start.setup.robots)
+    clouds = G1Clouds(start.setup, world.robots.joint_names) if has_clouds else None
     number = 0
     while True:
         while connection.poll(None if pace.stands_still else 0.0):
@@ -65,13 +68,15 @@ def serve(connection: Connection) -> None:
         world.command_timeout_s = max(timeout_s, stretched_s)
         world.step()
         number += 1
+        snapshot = timeline.snapshot(with_joints)
         frame = Frame(
             number,
-            timeline.snapshot(with_joints),
+            snapshot,
             timeline.verdicts(),
             pace.real_time_factor,
             timeline.events(),
             timeline.was_put_back(),
+            tuple(clouds.due(number, snapshot)) if clouds else (),
         )
         connection.send(frame)
         wait_s = pace.wait_s()

@@ -11,9 +11,8 @@ upside down at the height of the head. Pictures come from `camera_port`.
 from __future__ import annotations
 
 import importlib
-from collections.abc import Sequence
-from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import suppress
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
 
 import numpy as np
 from geometry_msgs.msg import Quaternion, Transform, TransformStamped, Vector3
@@ -24,11 +23,10 @@ from sensor_msgs.msg import PointCloud2, PointField
 from std_msgs.msg import Header
 
 from muster.ros.base import names, qos
-from muster.runtime.processes.child_process import ChildProcess
 from muster_sim.ros.conversions import stamp
 from muster_sim.sensors import g1_head
 from muster_sim.sensors.fault import CAMERA
-from muster_sim.sensors.g1_head import IMU, OPTICAL, Array, Points, pose_of, with_torso
+from muster_sim.sensors.g1_head import IMU, OPTICAL, Array, Cloud, Points, pose_of, with_torso
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 
@@ -40,8 +38,8 @@ FIXED = {
     (CAMERA_LINK, DEPTH_FRAME): OPTICAL,
     (CAMERA_LINK, COLOR_FRAME): OPTICAL,
 }
-LIDAR_TICKS, DEPTH_TICKS, DELAY_TICKS = 5, 8, 2
-"""Between two clouds of each sensor, and from the end of a sweep until FAST-LIO publishes it."""
+DELAY_TICKS = 2
+"""From a measurement until its driver publishes it."""
 CLOUDS = {'lidar': (BODY, 48), 'depth': (DEPTH_FRAME, 16)}
 """The frame of each sensor's cloud, and the bytes of a point."""
 VARIANCE = 1e-5
@@ -49,55 +47,33 @@ QUEUE = 20
 
 
 class G1DriversPort:
-    """Serves all such robots. `publish` never waits: a sensor whose last cloud is still being
-    cast skips one."""
+    """Serves all such robots."""
 
     def __init__(self, node: Node, setup: Setup, joint_names: Sequence[Sequence[str]]) -> None:
         self._robots = {
-            index: _FastLio(node, one.name)
+            index: _Drivers(node, one.name)
             for index, one in enumerate(setup.robots)
             if one.has_stock_drivers
         }
         self._joint_names = joint_names
-        self._sweeps: dict[int, tuple[Snapshot, Snapshot]] = {}
-        self._casts: dict[tuple[str, int], Future[None]] = {}
-        self._thread = ThreadPoolExecutor(1)
-        self._child = ChildProcess(g1_head.__name__)
-        bodies = len(setup.robots) + len(setup.vehicles)
-        self._child.connection.send((setup.world, bodies, setup.seed))
+        self._delayed: dict[int, list[tuple[Cloud, Snapshot]]] = defaultdict(list)
 
-    def close(self) -> None:
-        self._child.close()
-        self._thread.shutdown(cancel_futures=True)
-
-    def publish(self, tick: int, truth: Snapshot, sensed: Snapshot) -> None:
-        """Rays are cast in the true state, and the odometry has the errors of the sensed one."""
-        for robot, driver in self._robots.items():
-            joints, phase = self._joint_names[robot], (tick + robot) % LIDAR_TICKS
-            if phase == 0 and not sensed.is_silent(robot, 'odometry'):
-                self._sweeps[robot] = truth, sensed
-            if phase == DELAY_TICKS and robot in self._sweeps:
-                swept, believed = (with_torso(x, robot, joints) for x in self._sweeps.pop(robot))
-                driver.publish_pose(swept.time_s, pose_of(IMU, believed, robot))
-                self._start('lidar', robot, swept)
-            if (tick + robot) % DEPTH_TICKS == 0 and not sensed.is_silent(robot, CAMERA):
-                self._start('depth', robot, with_torso(truth, robot, joints))
-
-    def _start(self, sensor: str, robot: int, state: Snapshot) -> None:
-        last = self._casts.get((sensor, robot))
-        if last is None or last.done():
-            if last is not None:
-                last.result()
-            self._casts[sensor, robot] = self._thread.submit(self._cast, sensor, robot, state)
-
-    def _cast(self, sensor: str, robot: int, state: Snapshot) -> None:
-        with suppress(EOFError, OSError):  # The simulation ends.
-            self._child.connection.send((sensor, robot, state))
-            cloud = _cloud(self._child.connection.recv(), state.time_s, *CLOUDS[sensor])
-            qos.try_publish(self._robots[robot].clouds[sensor], cloud)
+    def publish(self, tick: int, sensed: Snapshot, clouds: Iterable[Cloud]) -> None:
+        """The clouds are true, and the odometry has the errors of the sensed state."""
+        for cloud in clouds:
+            if not sensed.is_silent(
+                cloud.robot, 'odometry' if cloud.sensor == 'lidar' else CAMERA
+            ):
+                self._delayed[tick + DELAY_TICKS].append((cloud, sensed))
+        for (sensor, robot, points), state in self._delayed.pop(tick, ()):
+            drivers = self._robots[robot]
+            if sensor == 'lidar':
+                torso = with_torso(state, robot, self._joint_names[robot])
+                drivers.publish_pose(state.time_s, pose_of(IMU, torso, robot))
+            qos.try_publish(drivers.clouds[sensor], _cloud(points, state.time_s, *CLOUDS[sensor]))
 
 
-class _FastLio:
+class _Drivers:
     """The publishers of one robot. All are reliable, as the drivers' are."""
 
     def __init__(self, node: Node, robot: str) -> None:

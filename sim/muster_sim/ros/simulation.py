@@ -89,8 +89,6 @@ class Simulation:
                 cameras.close()
             for thread in threads:
                 thread.join()
-            if self._node.drivers is not None:
-                self._node.drivers.close()
             for vehicle in self._vehicles:
                 vehicle.close()
             executor.remove_node(self._node)

@@ -68,7 +68,7 @@ class SimulatorNode(BaseNode):
         if (setup.site and setup.site.lifts) or any(door.automatic for door in setup.world.doors):
             self._ports.append(BuildingPort(self, setup, link.send))
         self.cameras: CameraPort | None = None
-        self.drivers: G1DriversPort | None = None
+        self._drivers: G1DriversPort | None = None
         self._viewers: ViewerPort | None = None
         if len(setup.robots) > FLEET:
             self._ports.append(FleetPort(self, len(setup.robots), link.send))
@@ -78,7 +78,7 @@ class SimulatorNode(BaseNode):
         if any(robot.has_lidar for robot in setup.robots):
             self._ports.append(LidarPort(self, setup))
         if any(robot.has_stock_drivers for robot in setup.robots):
-            self.drivers = G1DriversPort(self, setup, link.ready.joint_names)
+            self._drivers = G1DriversPort(self, setup, link.ready.joint_names)
         self._viewers = ViewerPort(self, setup, link.ready.joint_names)
         self.cameras = CameraPort(self, setup, switch(self, ROBOTS_DETECT), link.ready.joint_names)
         self._ports += [
@@ -105,8 +105,8 @@ class SimulatorNode(BaseNode):
                 robot = self._setup.robots[event.robot]
                 ladder = robot.ladder or model_of(robot.model).ladder.name
                 self._model_news.tell(robot.name, ladder, event.change, stamp(event.time_s))
-        if self.drivers is not None:
-            self.drivers.publish(frame.number, frame.snapshot, state)
+        if self._drivers is not None:
+            self._drivers.publish(frame.number, state, frame.clouds)
         if self._viewers is not None:
             self._viewers.publish(frame.number, frame.snapshot)
         if self.cameras is not None:

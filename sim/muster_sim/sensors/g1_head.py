@@ -4,17 +4,17 @@
 """The lidar and the depth camera in the head of a Unitree G1: where they are, and what they hit.
 
 The mounts are those of `g1_29dof_rev_1_0.urdf`. Both sensors are fixed to the torso, so the gait
-and the waist sway them. Casting rays holds the interpreter lock, so it has a process of its own:
-that is first told the world, and then answers each `(sensor, robot, snapshot)` with points.
+and the waist sway them. The physics process casts the rays, so a slow computer slows the
+simulation, and does not make a sensor late.
 Robots, people and vehicles are capsules, and a robot does not see itself.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from multiprocessing.connection import Connection
+from typing import Literal, NamedTuple
 
 import numpy as np
 import pybullet
@@ -22,12 +22,12 @@ from numpy.typing import NDArray
 from scipy.spatial.transform import Rotation
 
 from muster.runtime.files.world_file import World
-from muster.runtime.processes.child_process import run_child
 from muster_sim.physics.bullet import Bullet
 from muster_sim.scene.obstacles import BELOW_M
 from muster_sim.scene.people import MIDDLE_M
 from muster_sim.scene.props import UPRIGHT, Props
 from muster_sim.scene.scenery import build_capsule, build_scenery
+from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 
 Array = NDArray[np.float64]
@@ -53,6 +53,8 @@ DEPTH_PIXELS, DEPTH_VIEW_DEG, DEPTH_RANGE_M = (80, 45), (87.0, 58.0), (0.28, 6.0
 """480 by 270 pixels, after the driver's decimation by 6."""
 LIDAR_NOISE_M, DEPTH_NOISE = 0.02, 0.004
 """Standard deviations. That of the depth is in metres at 1 m, and grows with its square."""
+LIDAR_TICKS, DEPTH_TICKS = 5, 8
+"""Between two clouds."""
 FLOOR_M = 0.05
 """[m] above the floor at which Bullet is left out, which halves its time."""
 ROBOT_M = 0.66
@@ -133,12 +135,28 @@ class G1Head:
             place(body, *pose)
 
 
-def serve(connection: Connection) -> None:
-    head = G1Head(*connection.recv())
-    while True:
-        sensor, robot, state = connection.recv()
-        connection.send(getattr(head, sensor)(robot, state))
+class Cloud(NamedTuple):
+    sensor: Literal['lidar', 'depth']
+    robot: int
+    points: Points
 
 
-if __name__ == '__main__':
-    run_child(serve)
+class G1Clouds:
+    """The clouds of all robots with stock drivers, which take turns."""
+
+    def __init__(self, setup: Setup, joint_names: Sequence[Sequence[str]]) -> None:
+        self._joints = {
+            robot: joint_names[robot]
+            for robot, x in enumerate(setup.robots)
+            if x.has_stock_drivers
+        }
+        self._head = G1Head(setup.world, len(setup.robots) + len(setup.vehicles), setup.seed)
+
+    def due(self, tick: int, state: Snapshot) -> Iterator[Cloud]:
+        for robot, joints in self._joints.items():
+            if (tick + robot) % LIDAR_TICKS == 0:
+                points = self._head.lidar(robot, with_torso(state, robot, joints))
+                yield Cloud('lidar', robot, points)
+            if (tick + robot) % DEPTH_TICKS == 0:
+                points = self._head.depth(robot, with_torso(state, robot, joints))
+                yield Cloud('depth', robot, points)
