@@ -83,6 +83,16 @@ tasks:
   - {name: west, at: 1, kind: go_to, stops: [[-7.0, 1.5]], capabilities: [arms]}
   - {name: look, at: 1, kind: inspect, stops: [middle]}
 """
+FIRST_ORDER = """
+title: the first order of a G1
+team: ./team.yaml
+time_limit_s: 120
+requests:
+  - {at: 1, operation: locate, arguments: {robot: g1_1, where: mark_1}}
+  - {at: 1, operation: locate, arguments: {robot: g1_2, where: mark_2}}
+tasks:
+  - {name: errand, at: 4, kind: go_to, stops: [[-3.5, -1.0]], robot: g1_1}
+"""
 
 
 @pytest.fixture
@@ -115,6 +125,15 @@ def test_a_robot_walks_by_its_own_process_through_real_faults(muster):
     assert [task['state'] for task in summary['tasks']] == ['DONE', 'DONE']
 
 
+def test_a_g1_is_located_and_walks_by_the_topics_of_its_stock_drivers(muster, tmp_path):
+    assert muster('init', 'lab', '--robot', 'unitree_g1').returncode == 0
+    (tmp_path / 'lab/short.yaml').write_text(FIRST_ORDER)
+    result = muster('demo', 'lab/short.yaml', '--json')
+    assert result.returncode == 0, result.stdout + result.stderr
+    assert [task['state'] for task in json.loads(result.stdout)['tasks']] == ['DONE']
+
+
+@pytest.mark.soak
 def test_a_g1_does_a_round_among_people_through_the_topics_of_its_stock_drivers(muster):
     assert muster('init', 'lab', '--robot', 'unitree_g1').returncode == 0
     result = muster('demo', 'lab/scenario.yaml', '--json', timeout=380)
