@@ -93,7 +93,7 @@ def figures_of(rigs: Sequence[Played]) -> dict[str, float]:
 def g1_figures(seeds: Sequence[int]) -> dict[str, float]:
     """The empty route is walked once, with 20,000 points in each of the lidar's clouds."""
     rigs = [as_g1(draw_rig(seed)) for seed in seeds]
-    touched = sum(Walk(x, 'crossing', TrueCamera(x)).play().touched for x in rigs)
+    touched = sum(Walk(x, 'crossing', TrueCamera(x)).play(True).touched for x in rigs)
     walk, hear, spent_s = Walk(rigs[0], 'empty', TrueCamera(rigs[0])), RangeInputs.hear, []
     lidar = walk.ranges[0]
     lidar.rays = 20_000

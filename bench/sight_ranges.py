@@ -56,9 +56,10 @@ class Sensor:
         pose = mounted(robot.at.real, robot.at.imag, yaw=robot.yaw) @ mount
         eye, ways = pose[:3, 3], rays @ pose[:3, :3].T + 1e-12
         metres = np.where(ways[:, 2] < 0, -eye[2] / ways[:, 2], np.inf)
+        by_axis = np.ascontiguousarray(ways.T)
         for one in self.things:
-            sides = (np.reshape(one, (2, 3, 1)) - eye[:, np.newaxis]) / ways.T
-            enters, leaves = sides.min(axis=0).max(axis=0), sides.max(axis=0).min(axis=0)
+            sides = (np.reshape(one, (2, 3, 1)) - eye[:, np.newaxis]) / by_axis
+            enters, leaves = np.minimum(*sides).max(axis=0), np.maximum(*sides).min(axis=0)
             metres = np.where((enters > 0) & (enters < leaves), np.minimum(metres, enters), metres)
         if self.is_covered is not None:
             x, y, z = (rays @ self.mount[:3, :3].T).T

@@ -96,6 +96,10 @@ class Person:
             # A separation lets no robot pass, so they have to leave.
             self._sets_out_at = 20.0 if rig.separation_m else math.inf
 
+    @property
+    def has_left(self) -> bool:
+        return self._side * self.at.imag < -2.5
+
     def move(self, now: float, robot: complex, speed: float) -> None:
         if self._x - robot.real < self._ahead_m + speed * 2.5 / self._speed:
             self._sets_out_at = min(self._sets_out_at, now)
@@ -181,8 +185,9 @@ class Walk:
         failure = self._rig.failure
         return failure if self.now >= FAILS_S or failure in FROM_THE_START else ''
 
-    def play(self) -> Result:
-        """Walk until the task has ended. It begins once the robot is fit."""
+    def play(self, until_crossed: bool = False) -> Result:
+        """Walk until the task has ended, or the person has crossed and is far from the lane. The
+        task begins once the robot is fit."""
         has_begun = False
         is_short = self._kind == 'crate' or not self._rig.is_sound
         for number in range(round((NOTICED_S if is_short else MOST_S) / STEP_S)):
@@ -202,6 +207,8 @@ class Walk:
             if step.outcome is Outcome.SUCCEEDED:
                 self.result.seconds = self.now - SETS_OUT_S
             if step.outcome is not None if self._rig.is_sound else self._has_stopped_for_failure:
+                break
+            if until_crossed and self._person is not None and self._person.has_left:
                 break
         return self.result
 

@@ -29,6 +29,7 @@ from muster.execution.people.precedence import IN_WAY_M, ROOM_M, Situation
 from muster.execution.people.speed import (
     Walk,
     contact_speed,
+    crossing_speed,
     lost_track,
     possible_places,
     speed_near_people,
@@ -82,6 +83,8 @@ class PeopleKeeper:
         """The remembered people whom routes avoid. The body walks up to others, to look."""
         self._body, self._rules = body, rules
         self._people = PeopleTracks(config.speed)
+        self._walkers, self._scan_age_s = PeopleTracks(config.speed), 0.0
+        """Those in the newest scan, which shows a step sooner than a picture does."""
         self._standing = StandingPeople()
         self._stop: Pose2D | None = None
         self._giving_way = GivingWay(self._people, body, rules, config)
@@ -111,8 +114,12 @@ class PeopleKeeper:
         stops_m = self._body.stopping_m(view.top_speed)
         metres = max(team.separation_m, self._rules.separation_m(view.pose, stops_m))
         degrees, self._has_camera = team.view_deg, view.seen_floor is not None
-        if view.seen_floor is not None:
-            degrees = min(degrees, max(math.degrees(view.seen_floor.width_rad), LEAST_VIEW_DEG))
+        walkers = SensedPeople()
+        if (seen := view.seen_floor) is not None:
+            degrees = min(degrees, max(math.degrees(seen.width_rad), LEAST_VIEW_DEG))
+            walkers = SensedPeople(seen.walkers, seen.scan_age_s)
+        self._walkers.update(walkers, now)
+        self._scan_age_s = walkers.age_s
         if (metres, degrees) != (self._config.separation_m, self._config.view_deg):
             self._config = dataclasses.replace(team, separation_m=metres, view_deg=degrees)
             self._giving_way.config = self._config
@@ -243,6 +250,12 @@ class PeopleKeeper:
         tracks, config = self._people.tracks, self._config
         seen = unsure_by_age(tracks, age_s) if self._has_camera else tracks
         speed = contact_speed(walk, seen + self._remembered, age_s, self._body)
+        if walkers := self._walkers.tracks:
+            speed = min(
+                speed,
+                contact_speed(walk, walkers, self._scan_age_s, self._body),
+                crossing_speed(walk, walkers, config.speed, self._body),
+            )
         if not config.distance_m:
             return speed
         if unseen := [x for one in self._in_the_open for x in possible_places(one, walk)]:

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from muster.core.floor.config import FloorConfig
-from muster.core.floor.people import PERSON_RADIUS_M, PeopleConfig, separating_speed
+from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M, PeopleConfig, separating_speed
 from muster.core.floor.people_speed import Walk as Walk
 from muster.core.floor.people_speed import speed_past
 from muster.core.floor.people_speed import speed_within_sight as speed_within_sight
@@ -27,6 +27,8 @@ STRAYS_M = 1.0
 """[m] from their last place within which a body reckons with somebody who walked out of sight."""
 MOMENTS = 8
 """At which a stop is compared with a person's way."""
+CROSSES = 0.3
+"""The sine of the angle at which a body must head for a person's course to cross it."""
 
 
 def contact_speed(walk: Walk, tracks: Sequence[Track], age_s: float, body: FloorConfig) -> float:
@@ -47,6 +49,19 @@ def contact_speed(walk: Walk, tracks: Sequence[Track], age_s: float, body: Floor
         if not any(_meets(*way, speed, stop_s, body) for way in ways):
             return speed
     return 0.0
+
+
+def crossing_speed(walk: Walk, tracks: Sequence[Track], speed: float, body: FloorConfig) -> float:
+    """Return the speed at which a body may cross the course of people who have stopped, and may
+    walk on at `speed` at any time. It may always creep, because they may also stay."""
+    walking_on = []
+    for one in tracks:
+        if one.came_by and abs(one.velocity) < 2 * WALKING_SPEED:
+            way = one.came_by / abs(one.came_by)
+            side = math.copysign(1.0, ((walk.at - one.at) / way).imag)
+            if -side * (walk.heading / way).imag > CROSSES:
+                walking_on.append(replace(one, velocity=way * speed))
+    return max(contact_speed(walk, walking_on, 0.0, body), CREEP_SPEED)
 
 
 def unsure_by_age(tracks: Sequence[Track], age_s: float) -> list[Track]:

@@ -41,6 +41,8 @@ class Track:
     was_walking: bool = False
     """They were seen to walk, and have not stood since. A low `velocity` does not show that they
     stand: the detected place jumps, and then barely moves, when their feet leave a picture."""
+    came_by: complex = 0j
+    """The step by which they reached `spot`. Unlike `heading`, noise does not turn it."""
 
 
 class PeopleTracks:
@@ -91,4 +93,7 @@ class PeopleTracks:
             was_walking = (walks or last.was_walking) and taken_at - since < STILL_S
             faded_m = last.scatter_m * math.exp(-max(passed_s, 0.0) / SCATTER_S)
             scatter_m = min(max(abs(change), faded_m), MOST_SCATTER_M)
-            self.tracks.append(Track(at, velocity, spot, since, heading, scatter_m, was_walking))
+            came_by = last.came_by if stays else at - last.spot
+            self.tracks.append(
+                Track(at, velocity, spot, since, heading, scatter_m, was_walking, came_by)
+            )

@@ -259,14 +259,16 @@ class Detections:
             reading = dataclasses.replace(reading, people=nearer)
         others = self._bodies.get(NEIGHBOURS, ())
         camera.hear(reading, robot, now - watch.age_s, self._around, others, self._scanned)
-        walkers = self._walkers.places(now - watch.age_s)
-        walking = (Pose2D(at.real, at.imag, 0.0, robot.level) for at in walkers)
-        self._walking = tuple(
-            at for at in walking if all(separation(at, x) > 2 * SAME_BODY_M for x in others)
-        )
+        self._walking = self._walkers_at(now - watch.age_s)
         self._bodies[
             name
         ] = ()  # It was heard. Where its people are depends on where the robot is.
+
+    def _walkers_at(self, time_s: float) -> tuple[Pose2D, ...]:
+        """Those in the scan of a time, except the bodies that `NEIGHBOURS` reports."""
+        others, level = self._bodies.get(NEIGHBOURS, ()), self._odometry.pose.level
+        poses = (Pose2D(at.real, at.imag, 0.0, level) for at in self._walkers.places(time_s))
+        return tuple(x for x in poses if all(separation(x, y) > 2 * SAME_BODY_M for y in others))
 
     def hear_invalid(
         self, source: str, usable: Sequence[Pose2D], is_relative: bool, sender: str = ''
@@ -403,7 +405,8 @@ class Detections:
         age_s = max((now - one.taken_at for one in newest), default=0.0)
         is_away = all(now - one.averted_since > GLANCE_S for one in cameras)
         ahead, scanned = self._ahead, self._scanned
-        return SeenFloor(tuple(views), newest, ahead, width_rad, people, age_s, is_away, scanned)
+        of_scan = scanned, self._walkers_at(now), now - scanned.taken_at if scanned else 0.0
+        return SeenFloor(tuple(views), newest, ahead, width_rad, people, age_s, is_away, *of_scan)
 
     @property
     def _ahead(self) -> Ahead:
