@@ -135,6 +135,37 @@ def test_a_base_that_has_walked_on_the_floor_is_not_lifted_by_a_drift_in_z():
             assert robot.body.mount_of('base_link', robot.now) == pytest.approx(FLOOR)
 
 
+def height_at(robot, body, x, z):
+    """Of the odometry's frame, once the body is at a place with that frame raised by `z`."""
+    robot.at, body.origin, robot.now = complex(x), frame(z=-z), robot.now + 0.1
+    robot.say('odom', body.odometry())
+    return robot.body.mount_of(body.child, robot.now)[2, 3]
+
+
+@pytest.mark.parametrize('child', ['pelvis', 'base_link'])
+@pytest.mark.parametrize('slope', [0.1, -0.1])
+def test_a_pelvis_keeps_its_height_on_a_ramp_and_in_a_lift_but_may_crouch(child, slope):
+    with rigged(**RIGS['pelvis'] | {'child': child}) as (robot, body):
+        for x in np.arange(0.0, 16.0, 0.08):
+            z = slope * np.clip(x - 1, 0, 14)
+            assert height_at(robot, body, x, z) == pytest.approx(0.75, abs=0.04)
+        assert height_at(robot, body, x, z - 0.3) == pytest.approx(0.45)
+        for level_z in (z + 4, z - 4):
+            assert height_at(robot, body, x, level_z) == pytest.approx(0.75)
+            x += 0.4
+            assert height_at(robot, body, x, level_z) == pytest.approx(0.75)
+
+
+@pytest.mark.parametrize('child', ['pelvis', 'base_link'])
+@pytest.mark.parametrize('z', [-0.75, 1.0, 4.0], ids=['odometry from zero', 'platform', 'storey'])
+def test_the_feet_tell_the_height_wherever_the_robot_starts(child, z):
+    feet = [(child, 'left_ankle_roll_link', frame(z=-0.71)), (child, 'r_sole', frame(z=-0.65))]
+    links = [joined(FLOOR), *feet, ('map', 'footbridge', frame(z=-9))]
+    with rigged(mount=PELVIS, origin=frame(z=-z), links=links, child=child) as (robot, body):
+        assert robot.walks()
+        assert height_at(robot, body, robot.at.real, z) == pytest.approx(0.75)
+
+
 def test_a_reading_is_levelled_with_the_tilt_at_its_stamp():
     with rigged(**RIGS['upside down'], sway=0.1) as (robot, body):
         for behind_s in (0.0, 0.25, 0.55):

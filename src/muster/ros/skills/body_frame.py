@@ -12,10 +12,11 @@ The odometry may name any frame of the body as its child. The first of these pla
 4. The stated mount of a sensor whose frame is the child, or joined to it by tf.
 5. tf to `pelvis`. Failing that, the child is the body's centre, and its x axis points ahead.
 
-With 3 and 5, the height is that above the map's z = 0. A `base_link` that is not clearly above it
-is on the floor. Any other frame there may be a sensor whose odometry began at zero, so its
-readings count only once a cloud has shown the floor. Each odometry message tells how the body
-tilts, and readings are levelled with the tilt at their stamps.
+With 3 and 5, the height is that above the feet, if tf has them. Otherwise it is that above the
+map's z = 0 at the first step. A `base_link` that is not clearly above that is on the floor. Any
+other frame there may be a sensor whose odometry began at zero, so its readings count only once a
+cloud has shown the floor. Each odometry message tells how the body tilts, and readings are
+levelled with the tilt at their stamps.
 """
 
 from __future__ import annotations
@@ -34,6 +35,7 @@ from nav_msgs.msg import Odometry
 
 from muster.execution.senses.floor_plane import NEAR_M, FloorFit, fit_floor
 from muster.ros.base.stamps import seconds
+from muster.ros.skills.body_height import AGREES_M, FOOT, SOLE_M, WalkingHeight
 from muster.ros.skills.localisation import FLOOR_FRAME, Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import (
     LATE_S,
@@ -122,6 +124,7 @@ class BodyFrame:
         """Whether the anchor is above the floor; None until that has shown."""
         self._kind = ''
         self._low_at: complex | None = None
+        self._walking = WalkingHeight()
         self._sunken: dict[str, str] = {}
         """By a sensor's frame, how its cloud contradicts the floor."""
 
@@ -264,10 +267,24 @@ class BodyFrame:
         if stated is not None:  # Only an anchor with a name is known to stand upright.
             return level @ from_angles(z=-level[2, 3]) @ stated if anchor.kind else stated, True
         mount = level @ anchor.from_child @ to_child
+        if (below_m := self._feet_m(level, anchor, stamp_s)) is not None:
+            if abs(below_m) > AGREES_M or not stance.is_height_known:
+                mount[2, 3] += below_m
+            return mount, True
         if self._is_raised is None and not anchor.kind:
             # tf puts a sensor above a frame at the map's zero, so that is meant to be the floor.
             self._is_raised = False if abs(stance.pose[2, 3]) < NEAR_M / 2 < mount[2, 3] else None
         return mount, stance.is_height_known or self._is_raised is False
+
+    def _feet_m(self, level: Matrix, anchor: _Anchor, stamp_s: float) -> float | None:
+        """How far the lowest sole is below the floor by `level`; None if tf does not tell."""
+        links, heights = self._localisation, []
+        for frame in links.frames if anchor.kind != FLOOR_FRAME else ():
+            if FOOT.search(frame) and links.joins(frame, self.child, self.parent):
+                with suppress(TransformError):
+                    foot = level @ anchor.from_child @ links.around(frame, self.child, stamp_s)
+                    heights.append(float(foot[2, 3]))
+        return SOLE_M - min(heights) if heights else None
 
     def _anchor(self, stamp_s: float) -> _Anchor:
         child, links, kind = self.child, self._localisation, _kind_of(self.child)
@@ -316,10 +333,13 @@ class BodyFrame:
         at, height_m = complex(pose[0, 3], pose[1, 3]), float(pose[2, 3])
         if kind != self._kind:
             self._kind, self._is_raised, self._low_at = kind, None, None
+            self._walking = WalkingHeight()
         if kind == FLOOR_FRAME or self._is_raised is False:
             return 0.0, True
         if RAISED_M[0] <= height_m <= RAISED_M[1]:
             self._is_raised = True
+        if self._is_raised:
+            height_m = self._walking.of(at, height_m)
         if self._is_raised and -NEAR_M <= height_m <= RAISED_M[1]:
             return height_m, True
         if kind == BASE and self._is_raised is None:

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import importlib
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from functools import partial
 from typing import Any
@@ -134,6 +134,11 @@ class Localisation:
             with suppress(TransformError):
                 return self.between(source, target, stamp_s)
         return self.between(source, target)
+
+    @property
+    def frames(self) -> Collection[str]:
+        """Those that tf has given a parent."""
+        return self._tree.frames
 
     def joins(self, first: str, second: str, odometry_frame: str) -> bool:
         """Whether tf connects two frames within the body, and not by way of the world."""

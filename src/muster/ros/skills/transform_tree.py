@@ -94,6 +94,11 @@ class TransformTree:
         while history[0].heard_at < edge.heard_at - kept_s:
             del history[0]
 
+    @property
+    def frames(self) -> Collection[str]:
+        """Those that have a parent."""
+        return self._edges.keys()
+
     def express(self, pose: Any, source: str, target: str, oldest: float) -> Pose2D:
         """A finite `geometry_msgs/Pose` of frame `source`, on the floor of frame `target`.
 
