@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 import sight
-from sight_rigs import FAILURES, RANGE_FAILURES, TrueCamera, draw_rig
+from sight_rigs import FAILURES, RANGE_FAILURES, TrueCamera, as_g1, draw_rig
 from sight_run import Walk
 
 from muster.core.people_reading import SeenPerson
@@ -62,6 +62,13 @@ def test_a_rig_that_once_failed_keeps_clear_of_people_and_tells_of_its_failure(s
     figures = sight.figures_of([sight.play(draw_rig(seed))])
     assert not (figures['walked_into'] or figures['blind_in_silence'])
     assert not figures.get('sound_rigs_stopped')
+
+
+@pytest.mark.parametrize('seed', [39, 96])
+def test_a_g1_keeps_clear_of_somebody_who_walks_on_while_it_passes(seed):
+    rig = as_g1(draw_rig(seed))
+    result = Walk(rig, 'crossing', TrueCamera(rig)).play()
+    assert result.seconds and not result.touched
 
 
 def test_a_person_beside_the_robot_does_not_hide_that_its_head_is_turned():
