@@ -101,7 +101,7 @@ def g1_figures(seeds: Sequence[int]) -> dict[str, float]:
     def timed(*arguments: Any) -> None:
         began = time.process_time()
         hear(*arguments)
-        spent_s.append((time.process_time() - began) * (arguments[-1] == lidar.frame))
+        spent_s.append((time.process_time() - began) * (arguments[4] == lidar.frame))
 
     with mock.patch.object(RangeInputs, 'hear', timed):
         seconds = walk.play().seconds or 1e9

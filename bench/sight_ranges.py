@@ -36,12 +36,13 @@ class Sensor:
     frame: str
     is_covered: object = None
     sway_rad: float = 0.0
+    sender: str = ''
     rng: np.random.Generator = field(default_factory=lambda: np.random.default_rng(1))
 
     def fit(self, robot, things):
         """Send with the drivers of a robot, which has `now`, `at` and `yaw`."""
         self.robot, self.things = robot, things
-        robot.drivers[self.frame] = lambda: self.send
+        robot.drivers[self.frame + self.sender] = lambda: self.send
         return self
 
     def cover(self, degrees=180):
@@ -87,7 +88,7 @@ class Lidar(Sensor):
             points, mount = points @ mount[:3, :3].T + mount[:3, 3], np.eye(4)
         points = points[points.any(axis=1)]
         reading = RangeReading(points, np.zeros(len(points), bool), mount)
-        ranges.hear('points', reading, self.robot.now, self.frame)
+        ranges.hear('points', reading, self.robot.now, self.frame, self.sender)
 
 
 @dataclass
@@ -105,7 +106,7 @@ class Scanner(Sensor):
         mount, _, metres = self.cast(bearings, np.zeros(count))
         metres[metres > self.far_m] = self.no_return
         scan = Scan(metres, self.first_rad, self.span_rad / count, 0.05, self.far_m)
-        ranges.hear_scan(scan, lambda: mount, self.robot.now, self.frame)
+        ranges.hear_scan(scan, lambda: mount, self.robot.now, self.frame, self.sender)
 
 
 def livox(**more):

@@ -7,6 +7,7 @@ Its node is real, so a test needs the fixture `domain`. The node is never spun: 
 straight to the callbacks of its subscriptions, in virtual time.
 """
 
+import inspect
 import math
 from contextlib import ExitStack, contextmanager
 from types import SimpleNamespace
@@ -85,7 +86,7 @@ class RosRobot(LoneRobot):
 
     def say(self, topic, message, *info):
         for one in [x for x in self.node.subscriptions if x.topic == topic]:
-            one.callback(message, *info)
+            one.callback(message, *info[: len(inspect.signature(one.callback).parameters) - 1])
 
     def stamped(self, message, behind_s=0.0):
         stamp = Time(nanoseconds=round((self.now - behind_s) * 1e9)).to_msg()

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from muster_msgs.msg import BodyLimits
-from sensor_msgs.msg import BatteryState
+from sensor_msgs.msg import BatteryState, PointField
 from std_msgs.msg import Bool, String
 from tests.inputs.ros_robot import laser_scan, point_cloud, ros_robot
 
@@ -129,6 +129,31 @@ def test_each_sensor_on_a_topic_is_required_by_the_next_process(tmp_path):
         robot.start(**options)
         clouds('camera')
         assert robot.stops(0) and "'lidar'" in robot.flaw
+        clouds('lidar', 'camera')
+        assert robot.walks()
+
+
+@pytest.mark.parametrize('is_named', [True, False], ids=['Kilted', 'Humble'])
+def test_each_driver_in_one_frame_is_required_also_by_the_next_process(tmp_path, is_named):
+    def clouds(*names):
+        def send():
+            for name in names:
+                message, info = point_cloud(), {'source_timestamp': 0}
+                if is_named:
+                    info['publisher_gid'] = {'data': name.encode()}
+                else:
+                    message.fields.append(PointField(name=name))
+                robot.say('points', message, info)
+
+        robot.drivers['clouds'] = send
+
+    with ros_robot(folder=tmp_path) as robot:
+        clouds('lidar', 'camera')
+        assert robot.walks()
+        clouds('camera')
+        assert robot.stops() and robot.alerts['sensor_failed']
+        robot.start(folder=tmp_path)
+        assert robot.stops(0) and str(tmp_path) in robot.flaw
         clouds('lidar', 'camera')
         assert robot.walks()
 

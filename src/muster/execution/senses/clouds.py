@@ -14,6 +14,7 @@ import math
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.segments import Points
 from muster.execution.safeguards.range_memory import CELL_M, Cloud, Mask, flat
 from muster.execution.scanned_floor import REACH_M, ScannedFloor
 
@@ -30,6 +31,8 @@ LOW_M, SEES_LOW_M = 0.5, 1.5
 second distance. Any other sensor shows floor as a flat scanner does, at the body's heights."""
 NEAR_M = 2.0
 """[m] within which such rays must begin, so that low things are seen while they are remembered."""
+LEVEL_RAD = 0.45
+"""[rad] from the horizontal within which a ray is level."""
 BLIND_M = 0.6
 """[m] within which a sensor is not known to measure, until it has."""
 _SPREAD = np.sort(np.arange(MOST_RAYS) * (math.sqrt(5.0) - 1.0) / 2.0 % 1.0)
@@ -77,6 +80,13 @@ class CloudView:
                 self._steepest = way @ turn
         x, y, z = turn @ self._steepest
         self.sees_low = (origin[2] - LOW_M) * math.hypot(x, y) <= -z * SEES_LOW_M
+
+    @property
+    def level_rays(self) -> Points:
+        """The direction of each sector that has such a ray, as a unit vector."""
+        sector, elevation, _ = self._rays
+        is_lit = np.bincount(sector, np.abs(elevation) < LEVEL_RAD, SECTORS) > 0
+        return np.asarray(np.exp(1j * math.tau / SECTORS * np.flatnonzero(is_lit)))
 
     def covers(self, points: Cloud) -> tuple[Mask, Mask]:
         """Which points a ray has passed: well inside the view, and anywhere in it."""

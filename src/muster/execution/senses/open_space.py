@@ -4,7 +4,7 @@
 """Decides where a laser scanner's beams without a return show open space.
 
 A covered beam reads +inf too. So such beams count only while others have a return, or the site is
-open all round; and not where the map, or a thing that has just been seen, should have ended them.
+open all round; and not where the map, or a thing that has been seen, should have ended them.
 Places are complex numbers in the map [m].
 """
 
@@ -20,6 +20,7 @@ from muster.core.floor.sight import Mask
 from muster.core.segments import Points
 from muster.core.types import Pose2D
 from muster.execution.scanned_floor import HIGHEST_M, REACH_M
+from muster.execution.senses.slow_covers import SlidingEdges, StandingThings
 from muster.runtime.files.floor import Floor, floor_of
 from muster.runtime.files.world_file import World
 
@@ -34,6 +35,8 @@ LEAST_RETURNS, THIN_M = 3, 0.1
 """That must vanish, since dust gives fewer; and [m] around each that a beam must not pass."""
 MAP_BEAMS = 90
 """At most so many are compared with the map."""
+JUMP_M = 0.3
+"""[m] between the ranges of two neighbouring beams, from which they end on different things."""
 
 
 class Sweep(NamedTuple):
@@ -48,7 +51,7 @@ class Sweep(NamedTuple):
     is_floor: Mask
     """Which have ended on the floor, as they do for a moment when the body sways."""
     is_open: Mask
-    """Which have met nothing, by the driver."""
+    """Which have met nothing, by the driver. Those of one that never says so are the void ones."""
     step_rad: float
     far_m: float
 
@@ -84,18 +87,24 @@ class OpenSpace:
         self._expected: Points = np.empty(0, complex)
         """The newest returns, and the near ones that have vanished."""
         self._has_lost: Mask = np.zeros(1, np.bool_)
-        """The beams that have lost their returns at once, and have had none since."""
+        """The beams that have lost their returns, and have had none since."""
         self._pose, self._heard_at = Pose2D(0.0, 0.0), -math.inf
+        self._things, self._edges = StandingThings(), SlidingEdges()
 
     def doubts(
         self, sweep: Sweep, site: Site | None, pose: Pose2D, now: float, load_m: float
     ) -> Mask:
         """Take a scan, and return which of its open beams show nothing. A thing within `load_m`
         of the body may be lifted out of the scan."""
+        if pose.level != self._pose.level:
+            self._things, self._edges = StandingThings(), SlidingEdges()
+
+        def stays(points: Points) -> Mask:
+            is_beyond = np.abs(points - complex(pose.x, pose.y)) > load_m
+            return np.asarray(is_beyond if site is None else is_beyond & ~site.is_at_door(points))
+
         missing = self._missing(sweep, pose, now)
-        missing = missing[np.abs(missing - complex(pose.x, pose.y)) > load_m]
-        if site is not None:
-            missing = missing[~site.is_at_door(missing)]
+        missing = missing[stays(missing)]
         sure_m = SURE_SHARE * min(sweep.far_m, REACH_M)
         is_sure = sweep.is_return & ~sweep.is_floor & (sweep.metres < SURE_SHARE * sweep.far_m)
         returns = sweep.eye + sweep.ways[is_sure] * sweep.metres[is_sure]
@@ -105,14 +114,37 @@ class OpenSpace:
             has_lost = np.zeros_like(has_lost)
         lacks = sweep.is_open & _passes(sweep, missing)
         has_lost = (has_lost & ~sweep.is_return) | lacks
+        has_lost |= self._slowly_lost(sweep, is_sure, stays(self._things.places), sure_m, now)
         self._has_lost = has_lost & _in_wide_sector(sweep, has_lost)
         if site is None or not sweep.is_open.any():
             return sweep.is_open
         floor = site.floor(pose.level)
         if not sweep.is_return.any() and floor.room_at(pose) < sure_m:
             return sweep.is_open
-        has_lost = has_lost | _meets_map(sweep, floor, sure_m)
+        has_lost = (has_lost & sweep.is_open) | _meets_map(sweep, floor, sure_m)
         return np.asarray(sweep.is_open & (lacks | _in_wide_sector(sweep, has_lost)))
+
+    def _slowly_lost(
+        self, sweep: Sweep, is_sure: Mask, stays: Mask, sure_m: float, now: float
+    ) -> Mask:
+        """The open beams behind which a thing has faded, or beside which a surface has emerged."""
+        ends, offsets = sweep.eye + sweep.ways * sweep.metres, self._things.places - sweep.eye
+        beams, is_looked_at = _beams_towards(sweep, offsets)
+        may_fade = stays & is_looked_at & sweep.is_open[beams] & (np.abs(offsets) < sure_m)
+        nearest_m = np.where(sweep.is_return, sweep.metres, math.inf)
+        beside_m = np.minimum(np.roll(nearest_m, 1), np.roll(nearest_m, -1))
+        half_hidden = ends[is_sure & (sweep.metres > beside_m + JUMP_M)]
+        faded = self._things.faded(ends[is_sure], half_hidden, may_fade, now)
+        lost = sweep.is_open & _passes(sweep, faded) & (len(faded) >= LEAST_RETURNS)
+        is_wide = sweep.is_open & _in_wide_sector(sweep, sweep.is_open)
+        is_near = is_sure & (sweep.metres < sure_m)
+        before = np.flatnonzero(is_near[:-1] & is_wide[1:])
+        after = np.flatnonzero(is_wide[:-1] & is_near[1:]) + 1
+        edges, inner = np.concatenate((before, after)), np.concatenate((before + 1, after - 1))
+        angles, rad = edges * sweep.step_rad, max(1.5 * sweep.step_rad, 0.02)
+        is_cover = self._edges.of_covers(angles, ends[edges], sweep.eye, ends[is_sure], rad)
+        sector = _sectors(sweep)
+        return np.asarray(lost | is_wide & np.isin(sector, sector[inner[is_cover]]))
 
     def _missing(self, sweep: Sweep, pose: Pose2D, now: float) -> Points:
         """The expected returns that have neither moved, nor been replaced by another."""
@@ -120,9 +152,7 @@ class OpenSpace:
         points = self._expected if pose.level == before.level else self._expected[:0]
         if not len(points) or sweep.is_return.all():
             return points[:0]
-        offsets, order = points - sweep.eye, np.argsort(np.angle(sweep.ways))
-        beams = order[np.searchsorted(np.angle(sweep.ways)[order], np.angle(offsets)) % len(order)]
-        is_looked_at = np.abs(np.angle(offsets / sweep.ways[beams])) < 2 * sweep.step_rad
+        beams, is_looked_at = _beams_towards(sweep, offsets := points - sweep.eye)
         offsets = offsets[is_looked_at & ~sweep.is_return[beams]]
         turned = abs(math.remainder(pose.yaw - before.yaw, math.tau))
         moved_m = MOVES_M + MOVES_M_S * seconds + np.abs(offsets) * (MOVES_RAD + turned)
@@ -135,6 +165,13 @@ class OpenSpace:
 def resampled(beams: Mask, count: int) -> Mask:
     """The same sectors, for a scan with another number of beams."""
     return np.asarray(beams[np.arange(count) * len(beams) // max(count, 1)])
+
+
+def _beams_towards(sweep: Sweep, offsets: Points) -> tuple[NDArray[np.intp], Mask]:
+    """The beam in each direction, and whether the scan has one there."""
+    order = np.argsort(np.angle(sweep.ways))
+    beams = order[np.searchsorted(np.angle(sweep.ways)[order], np.angle(offsets)) % len(order)]
+    return beams, np.abs(np.angle(offsets / sweep.ways[beams])) < 2 * sweep.step_rad
 
 
 def _passes(sweep: Sweep, points: Points) -> Mask:
@@ -153,7 +190,13 @@ def _meets_map(sweep: Sweep, floor: Floor, metres: float) -> Mask:
 
 def _in_wide_sector(sweep: Sweep, beams: Mask) -> Mask:
     """Which beams share a sector without a return with `WIDE_RAD` of the given ones."""
+    sector = _sectors(sweep)
+    return np.asarray(np.bincount(sector, beams)[sector] * sweep.step_rad >= WIDE_RAD)
+
+
+def _sectors(sweep: Sweep) -> NDArray[np.intp]:
+    """For each beam, a number that it shares with those from which no return parts it."""
     sector = np.cumsum(sweep.is_return)
     if len(sector) * sweep.step_rad > math.tau - 2 * sweep.step_rad:
         sector[sector == sector[-1]] = 0
-    return np.asarray(np.bincount(sector, beams)[sector] * sweep.step_rad >= WIDE_RAD)
+    return np.asarray(sector)

@@ -3,16 +3,16 @@
 
 """Turns a robot's scans and clouds into obstacles, and into the floor that they show free.
 
-Each frame on a topic is a sensor with its own view, age and health. It counts from its first
-reading on, usable or not, or from the start if it is required. When it then falls silent or has no
-valid data, the robot is unfit.
+Each sensor on a topic has its own view, age and health. It counts from its first reading on,
+usable or not, or from the start if it is required. When it then falls silent or has no valid data,
+the robot is unfit.
 """
 
 from __future__ import annotations
 
 import math
 from collections.abc import Callable, Collection, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 import numpy as np
 from numpy.typing import NDArray
@@ -20,8 +20,8 @@ from numpy.typing import NDArray
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.geometry import Points
 from muster.core.types import Pose2D
-from muster.execution.free_floor import FreeFloor, ShownFloor
-from muster.execution.safeguards.range_memory import Cloud, Load, Mask, RangeMemory, flat
+from muster.execution.free_floor import ShownFloor
+from muster.execution.safeguards.range_memory import Cloud, Mask, flat
 from muster.execution.scanned_floor import (
     REACH_M,
     Beams,
@@ -29,12 +29,12 @@ from muster.execution.scanned_floor import (
     meets_people,
     scanned_floor,
 )
-from muster.execution.senses.clouds import CloudView
-from muster.execution.senses.inputs import POINTS, SCAN, Delay, Setup, Stamps
+from muster.execution.senses.inputs import POINTS, SCAN, Setup
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.open_space import OpenSpace, Site
 from muster.execution.senses.posture import Posture
-from muster.execution.senses.scans import Scan, ScanReader
+from muster.execution.senses.range_topic import RangeSensor, RangeTopic
+from muster.execution.senses.scans import Scan
 from muster.execution.skills import Ranges
 from muster.runtime.files.world_file import World
 
@@ -44,8 +44,6 @@ ON_BODY_M = 1.0
 """[m] from the body's centre within which a frame can be that of a sensor."""
 BLIND_S = 30.0
 """[s] for which a robot waits for its sensors to show floor ahead, before it is unfit."""
-SAME_WAY = math.cos(0.15)
-"""The cosine of the angle by which a sensor may sway without looking elsewhere."""
 NO_RETURN = (
     'has no return, and the site states no open space there: check that nothing covers the scanner'
 )
@@ -66,6 +64,8 @@ class RangeReading:
     """Of a scan."""
     is_filtered: bool = False
     """A cloud has only the obstacles, and the user states that the floor without any is free."""
+    is_covered: bool = False
+    """A scan's beams ahead of the body are invalid, and not for lack of a thing to meet."""
 
 
 @dataclass(frozen=True)
@@ -81,41 +81,6 @@ class RangeSettings:
     load_reach_m: Callable[[], float] = lambda: 0.0
 
 
-@dataclass
-class RangeSensor:
-    """What is known of one sensor."""
-
-    topic: str
-    """With its frame, if the topic has several."""
-    delay: Delay
-    frame: str | None = None
-    """None until a reading has named one."""
-    is_used: bool = False
-    heard_at: float = -math.inf
-    """When its newest reading should have arrived."""
-    is_late: bool = False
-    problem: str = ''
-    """What is wrong with its newest reading. The driver sets it for one that it cannot read."""
-    points: NDArray[np.complex128] = field(default_factory=lambda: np.empty(0, complex))
-    memory: RangeMemory = field(default_factory=RangeMemory)
-    load: Load = field(default_factory=Load)
-    stamps: Stamps = field(default_factory=Stamps)
-    floor: ScannedFloor | None = None
-    """That on which its newest reading would have shown a person, in the map."""
-    free: FreeFloor = field(default_factory=FreeFloor)
-    is_blocked: bool = False
-    """The body's load or its own parts hide the way ahead."""
-    looks_away: bool = False
-    """The way ahead is outside the view that it states."""
-    way: Cloud | None = None
-    """The body's heading in its frame, when it first showed the floor there."""
-    has_lost_way: bool = False
-    """It points as it did then, but shows nothing there, so it is covered."""
-    view: CloudView = field(default_factory=CloudView)
-    scanner: ScanReader = field(default_factory=ScanReader)
-    open_space: OpenSpace = field(default_factory=OpenSpace)
-
-
 class RangeInputs:
     """Serves one robot."""
 
@@ -124,28 +89,18 @@ class RangeInputs:
     ) -> None:
         self._setup, self._odometry, self._posture = setup, odometry, posture
         self._settings = settings
-        self.sensors: dict[str, tuple[RangeSensor, ...]] = {
-            name: (RangeSensor(setup.topic_of(name), Delay(setup)),) for name in (SCAN, POINTS)
-        }
-        """By topic."""
+        self.topics = {name: RangeTopic(setup, name) for name in (SCAN, POINTS)}
         self._site: Site | None = None
         self._held_up_since = math.inf
 
-    def sensor(self, name: str, frame: str = '') -> RangeSensor:
-        """The sensor with a frame on `SCAN` or `POINTS`, which counts from now on."""
-        known, topic = self.sensors[name], self._setup.topic_of(name)
-        if (found := next((x for x in known if x.frame in (frame, None)), None)) is None:
-            found = RangeSensor(topic, Delay(self._setup))
-            known = self.sensors[name] = (*known, found)
-        if found.frame is None:
-            found.frame = frame
-            for one in known if len(known) > 1 else ():
-                one.topic = f'{topic} in the frame {one.frame!r}'
-        return found
+    def sensor(self, name: str, frame: str = '', sender: str = '') -> RangeSensor:
+        """The sensor on `SCAN` or `POINTS` that has just sent a reading. It counts from now on.
+        `sender` tells the drivers in one frame apart, and is empty where that is not possible."""
+        return self.topics[name].sensor(frame, sender)
 
     @property
     def _all(self) -> list[RangeSensor]:
-        return [one for some in self.sensors.values() for one in some]
+        return [one for topic in self.topics.values() for one in topic.sensors]
 
     @property
     def _heard(self) -> list[RangeSensor]:
@@ -180,14 +135,14 @@ class RangeInputs:
         return problem if (problem := self.problem) in unknown else ''
 
     def require(self, names: Collection[str]) -> None:
-        for name, sensors in self.sensors.items():
-            sensors[0].is_used |= name in names
+        for name, topic in self.topics.items():
+            topic.sensors[0].is_used |= name in names
 
     def expect_again(self, name: str, if_removed: str, frames: Sequence[str] = ()) -> None:
         """Require the sensors that have worked for an earlier process. `if_removed` is a remedy.
         A single sensor may come back in another frame."""
-        several = [self.sensor(name, one) for one in frames] if len(frames) > 1 else ()
-        for sensor in several or self.sensors[name]:
+        self.topics[name].expect(frames if len(frames) > 1 else ())
+        for sensor in self.topics[name].sensors:
             sensor.is_used = True
             sensor.problem = (
                 f'{sensor.topic} has worked before, and is silent: check the sensor; if it has '
@@ -232,21 +187,26 @@ class RangeInputs:
         floors = [x.floor for x in self._all if x.floor is not None and x.heard_at >= since]
         return max(floors, key=_extent, default=None)
 
-    def hear_unreadable(self, name: str, why: str, frame: str = '') -> None:
+    def hear_unreadable(self, name: str, why: str, frame: str = '', sender: str = '') -> None:
         """Take a reading that cannot be used, which counts as silence."""
-        sensor = self.sensor(name, frame) if frame else self.sensors[name][0]
+        sensor = self.sensor(name, frame, sender) if frame else self.topics[name].sensors[0]
         sensor.problem = f'{sensor.topic} cannot be read: {why}; check its driver'
 
     def hear_scan(
-        self, scan: Scan, mount: Callable[[], NDArray[np.float64]], stamp_s: float, frame: str = ''
+        self,
+        scan: Scan,
+        mount: Callable[[], NDArray[np.float64]],
+        stamp_s: float,
+        frame: str = '',
+        sender: str = '',
     ) -> None:
         """Take the beams of `SCAN`. It raises what `mount` raises, if they are usable."""
-        sensor = self.sensor(SCAN, frame)
+        sensor = self.sensor(SCAN, frame, sender)
         reader, pose = sensor.scanner, self._odometry.pose
         try:
             points, is_near = reader.read(scan)
         except ValueError as error:
-            self.hear_unreadable(SCAN, str(error), frame)
+            self.hear_unreadable(SCAN, str(error), frame, sender)
             return
         placed = mount()
         if self._odometry.was_heard and self._posture.is_upright:
@@ -257,12 +217,18 @@ class RangeInputs:
         if not (len(points) or reader.beams.is_valid.any()):
             sensor.problem = f'{sensor.topic} {NO_RETURN}'
             return
-        reading = RangeReading(points, is_near, placed, reader.covers, reader.beams)
-        self.hear(SCAN, reading, stamp_s, frame)
+        is_covered = reader.is_covered(complex(placed[0, 0], placed[0, 1]))
+        reading = RangeReading(
+            points, is_near, placed, reader.covers, reader.beams, False, is_covered
+        )
+        self.hear(SCAN, reading, stamp_s, frame, sender)
 
-    def hear(self, name: str, reading: RangeReading, stamp_s: float, frame: str = '') -> None:
+    def hear(
+        self, name: str, reading: RangeReading, stamp_s: float, frame: str = '', sender: str = ''
+    ) -> None:
         """Take a reading of `SCAN` or `POINTS`."""
-        sensor, settings, odometry = self.sensor(name, frame), self._settings, self._odometry
+        sensor = self.sensor(name, frame, sender)
+        settings, odometry = self._settings, self._odometry
         if sensor.stamps.repeats(stamp_s, reading.points.tobytes()):
             sensor.problem = f'{sensor.topic} repeats an old measurement: check its driver'
             return
@@ -271,7 +237,7 @@ class RangeInputs:
         metres = np.abs(flat(seen))
         is_beyond_body, is_in_reach = metres > settings.radius_m, metres < REACH_M
         if reading.covers is None and not (reading.is_filtered or is_beyond_body.any()):
-            self.hear_unreadable(name, 'the cloud shows nothing beyond the body', frame)
+            self.hear_unreadable(name, 'the cloud shows nothing beyond the body', frame, sender)
             return
         now = self._setup.time()
         late_s = sensor.delay.of(stamp_s, now)
@@ -308,25 +274,16 @@ class RangeInputs:
         if reading.beams is None:
             floor = sensor.view.floor(obstacles, settings.heights_m()[1])
             of_people = None if reading.is_filtered else floor.for_people(origin[2])
+            level, is_dark = sensor.view.level_rays, None
         else:
             beams, own = reading.beams, flat(seen[is_in_reach & ~counts])
             floor = scanned_floor(beams, reading.mount, flat(obstacles), own)
             of_people = floor if meets_people(reading.mount) else None
+            level, is_dark = flat(seen[is_beyond_body] - origin), reading.is_covered
             sensor.looks_away = not beams.spans(complex(turn[0, 0], turn[0, 1]))
         sensor.floor = of_people and of_people.seen_from(pose, sensor.heard_at)
         sensor.free.take(floor.seen_from(pose, now), pose, now, self._setup.timeout_s())
-        self._note_way(sensor, turn[0])
-
-    def _note_way(self, sensor: RangeSensor, way: Cloud) -> None:
-        """Another sensor's floor must not hide that one is covered, since each sees other heights.
-        A load may be too near to be measured."""
-        watches = sensor.free.watches_way
-        if sensor.way is None and watches and sensor.view.sees_low:
-            sensor.way = way
-        is_due = sensor.way is not None and bool(sensor.way @ way > SAME_WAY)
-        sensor.has_lost_way = is_due and not (
-            watches or sensor.is_blocked or self._posture.is_holding
-        )
+        sensor.note_way(turn[0], origin, level, is_dark, self._posture.is_holding)
 
     @property
     def _load_m(self) -> float:

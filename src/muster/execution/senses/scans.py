@@ -22,6 +22,9 @@ OWN_RAD = 0.8
 """[rad] of a scan that one part of the body covers at most."""
 FLOOR_M = 0.05
 """[m] of height under which a beam that points down has met the floor."""
+LOWEST_M = 0.1
+"""[m] above the floor at which a scanner is at least. One that tf puts lower hangs below a base
+whose own height is not known."""
 
 
 class Scan(NamedTuple):
@@ -43,6 +46,11 @@ class ScanReader:
         self._scan, self._ways = Scan(), np.empty((0, 3))
         self._metres = np.empty(0)
         """How far each beam of the newest scan is free; 0 for one that tells nothing."""
+        self._is_void: Mask = np.empty(0, np.bool_)
+        """Which of its beams are NaN, or below the least range."""
+        self._is_doubted: Mask = self._is_void
+        self._tells_open = False
+        """The driver has reported +inf. Until then, void beams may have met nothing."""
 
     def read(self, scan: Scan) -> tuple[Cloud, Mask]:
         """The points, and which of them are too near. ValueError if the scanner is blind."""
@@ -60,6 +68,9 @@ class ScanReader:
         angles = scan.angle_min + scan.angle_increment * np.arange(len(metres))
         self._ways = np.column_stack((np.cos(angles), np.sin(angles), np.zeros_like(angles)))
         self._scan, self._metres = scan, np.where(is_measured, metres, 0.0)
+        self._tells_open |= bool(np.isinf(self._metres).any())
+        self._is_void = ~is_measured & (metres != -np.inf)
+        self._is_doubted = self._is_void & self._tells_open
         is_hit = is_near | (is_measured & np.isfinite(metres))
         metres[is_near] = max(scan.range_min, 0.01)
         return self._ways[is_hit] * metres[is_hit, np.newaxis], is_near[is_hit]
@@ -68,14 +79,15 @@ class ScanReader:
         """The newest scan in the map, as a body with a radius took it at a pose."""
         scan, turn = self._scan, cmath.rect(1.0, pose.yaw)
         eye, ways = complex(mount[0, 3], mount[1, 3]), flat(self._ways @ mount[:3, :3].T)
-        is_open, rise = np.isinf(self._metres), self._ways @ mount[2, :3]
+        is_open = np.isinf(self._metres) if self._tells_open else self._is_void
         metres = np.where(is_open, 0.0, self._metres)
+        fall_m = -self._ways @ mount[2, :3] * metres
         return Sweep(
             complex(pose.x, pose.y) + turn * eye,
             turn * np.exp(1j * np.angle(ways)),
             metres * np.abs(ways),
             (metres > 0.0) & (np.abs(eye + ways * metres) > radius_m),
-            (rise < 0.0) & (mount[2, 3] > FLOOR_M) & (mount[2, 3] + rise * metres < FLOOR_M),
+            fall_m > max(mount[2, 3], LOWEST_M) - FLOOR_M,
             is_open,
             abs(scan.angle_increment),
             self.beams.far_m,
@@ -83,7 +95,13 @@ class ScanReader:
 
     def distrust(self, beams: Mask) -> None:
         """Take some beams of the newest scan for invalid."""
-        self._metres[beams] = 0.0
+        self._metres[beams], self._is_doubted = 0.0, self._is_doubted | beams
+
+    def is_covered(self, way: complex) -> bool:
+        """Whether the beam in a direction has failed, rather than met nothing."""
+        along = flat(self._ways) * way.conjugate()
+        beam = along.real.argmax()
+        return bool(self._is_doubted[beam]) and self.beams.spans(way)
 
     @property
     def beams(self) -> Beams:

@@ -26,6 +26,8 @@ class Sender:
     heard_at: float = -math.inf
     steady_since: float = math.inf
     is_successor: bool = False
+    replaced: str = ''
+    """The name of the driver whose place it has taken."""
 
 
 class Senders:
@@ -33,6 +35,9 @@ class Senders:
 
     def __init__(self) -> None:
         self._by_name: dict[str, Sender] = {}
+
+    def __contains__(self, name: str) -> bool:
+        return name in self._by_name
 
     @property
     def bodies(self) -> list[tuple[Pose2D, ...]]:
@@ -49,7 +54,10 @@ class Senders:
         """Return the driver that has just sent a message. On a topic that `is_named` in the team
         file, one that has published steadily must go on."""
         senders = dict(self._by_name)  # Other threads read it.
-        sender = senders.setdefault(name, Sender(now))
+        if name not in senders:  # One that was replaced, and goes on, is only slow.
+            is_back = any(one.replaced == name for one in senders.values())
+            senders[name] = Sender(now, is_successor=is_back)
+        sender = senders[name]
         if now - sender.heard_at > PERIOD_S:
             sender.steady_since = now
         sender.heard_at = now
@@ -57,7 +65,7 @@ class Senders:
         for other, one in self._by_name.items():
             is_later = sender.began_at > max(one.began_at, one.heard_at - REPEATS_S / 2)
             if is_later and not sender.is_successor and now - one.heard_at > PERIOD_S:
-                sender.is_successor = True
+                sender.is_successor, sender.replaced = True, other
                 del senders[other]
         self._by_name = senders
         return sender

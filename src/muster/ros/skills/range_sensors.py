@@ -28,7 +28,7 @@ from muster.execution.senses.scans import Scan
 from muster.ros.base import names
 from muster.ros.base.parameters import number, switch
 from muster.ros.base.robot_parameters import CLEARANCE, HIGHEST, LOAD_REACH, LOWEST, MAY_BE_EMPTY
-from muster.ros.base.stamps import seconds
+from muster.ros.base.stamps import seconds, with_sender
 from muster.ros.skills.body import Body
 from muster.ros.skills.range_messages import read_cloud
 from muster.ros.skills.transform_tree import Matrix, TransformError, frame_name
@@ -88,52 +88,66 @@ class RangeSensors(RangeInputs):
         self._mounts = {name: _mount(name, mounts[name]) for name in TOPICS}
         self._markers = {name: folder / f'uses_{name}' for name in TOPICS} if folder else {}
         """Files that show the robot's next process the frames of the sensors that were usable."""
-        self._noted: dict[str, set[str]] = {name: set() for name in TOPICS}
+        self._noted: dict[str, list[str]] = {name: [] for name in TOPICS}
         self.require(required)
         for name, marker in self._markers.items():
             if os.access(marker, os.F_OK):
                 remedy = f'delete {marker} and restart the robot'
                 self.expect_again(name, remedy, _frames_in(marker))
         for name, kind in zip(TOPICS, (LaserScan, PointCloud2), strict=True):
-            node.create_subscription(kind, name, guard(partial(self._on_message, name)), NEWEST)
+            hear = with_sender(guard(partial(self._on_message, name)))
+            node.create_subscription(kind, name, hear, NEWEST)
         body.ranges = self
 
-    def _on_message(self, name: str, message: LaserScan | PointCloud2) -> None:
-        frame = frame_name(message.header.frame_id)
+    def _on_message(
+        self, name: str, message: LaserScan | PointCloud2, _: float, sender: str
+    ) -> None:
+        frame, sender = frame_name(message.header.frame_id), sender or _layout(message)
         try:
-            self._pass_on(name, frame, message)
+            self._pass_on(name, frame, sender, message)
         except TransformError as error:
-            sensor = self.sensor(name, frame)
+            sensor = self.sensor(name, frame, sender)
             sensor.problem = f'{sensor.topic}: {error}, or set the parameter {name}_mount'
         except ValueError as error:
-            self.hear_unreadable(name, str(error), frame)
-        used = {x.frame for x in self.sensors[name] if x.is_used and x.frame is not None}
+            self.hear_unreadable(name, str(error), frame, sender)
+        sensors = self.topics[name].sensors
+        used = sorted(x.frame for x in sensors if x.is_used and x.frame is not None)
         if used != self._noted[name] and name in self._markers:
             self._noted[name] = used
             try:
-                self._markers[name].write_text(''.join(f'{x}\n' for x in sorted(used)), 'utf-8')
+                self._markers[name].write_text(''.join(f'{x}\n' for x in used), 'utf-8')
             except OSError as error:
                 self._node.get_logger().warning(f'{error}: name the sensor in the team file')
 
-    def _pass_on(self, name: str, frame: str, message: LaserScan | PointCloud2) -> None:
+    def _pass_on(
+        self, name: str, frame: str, sender: str, message: LaserScan | PointCloud2
+    ) -> None:
         if frame:
-            self.sensor(name, frame)
+            self.sensor(name, frame, sender)
         stamp_s = seconds(message.header.stamp)
         mount = partial(self._mount_of, name, message.header.frame_id, stamp_s)
         if isinstance(message, LaserScan):
             scan = Scan(*(getattr(message, x) for x in Scan._fields))
-            self.hear_scan(scan, mount, stamp_s, frame)
+            self.hear_scan(scan, mount, stamp_s, frame, sender)
             return
         points = read_cloud(message, is_filtered := switch(self._node, MAY_BE_EMPTY))
         is_near = np.zeros(len(points), np.bool_)
         reading = RangeReading(points, is_near, mount(), is_filtered=is_filtered)
-        self.hear(name, reading, stamp_s, frame)
+        self.hear(name, reading, stamp_s, frame, sender)
 
     def _mount_of(self, name: str, frame: str, stamp_s: float) -> Matrix:
-        if len(self.sensors[name]) > 1:  # A stated mount is for the sensor that tf lacks.
+        frames = {one.frame for one in self.topics[name].sensors}
+        if len(frames) > 1:  # A stated mount is for the sensor that tf lacks.
             with suppress(TransformError):
                 return self._body.mount_of(frame, stamp_s)
         return self._body.mount_of(frame, stamp_s, self._mounts[name])
+
+
+def _layout(message: LaserScan | PointCloud2) -> str:
+    """Tells drivers apart where ROS does not name a message's publisher, as before Kilted."""
+    if isinstance(message, LaserScan) or not message.width:
+        return ''
+    return ' '.join((str(message.point_step), *(one.name for one in message.fields)))
 
 
 def _frames_in(marker: Path) -> list[str]:

@@ -1,0 +1,149 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What is known of each range sensor, and which of them publish on one topic.
+
+Each frame on a topic is a sensor, and so is each driver in one frame, where its identity is known.
+A driver that restarts takes over the sensor of its predecessor, with what that remembers.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+import numpy as np
+from numpy.typing import NDArray
+
+from muster.core.floor.geometry import Points
+from muster.execution.free_floor import FreeFloor
+from muster.execution.safeguards.range_memory import Cloud, Load, RangeMemory
+from muster.execution.scanned_floor import ScannedFloor
+from muster.execution.senses.clouds import CloudView
+from muster.execution.senses.inputs import Delay, Setup, Stamps
+from muster.execution.senses.open_space import OpenSpace
+from muster.execution.senses.scans import ScanReader
+from muster.execution.senses.senders import Senders
+
+SAME_WAY = math.cos(0.15)
+"""The cosine of the angle by which a sensor may sway without looking elsewhere."""
+AHEAD_RAD = 0.3
+"""[rad] to either side of the body's heading, within which a return is ahead."""
+WIDE_RAD = 2.4
+"""[rad] between two level rays, from which a sensor is no camera, and is taken to see all
+round."""
+BEHIND_M = 0.1
+"""[m] behind the body's centre, from which the body may hide the way from a sensor."""
+
+
+@dataclass
+class RangeSensor:
+    """What is known of one sensor."""
+
+    topic: str
+    """With its frame and its number, where the topic has several."""
+    delay: Delay
+    frame: str | None = None
+    """None until a reading has named one."""
+    sender: str = ''
+    """The identity of its driver, if that is known."""
+    is_used: bool = False
+    heard_at: float = -math.inf
+    """When its newest reading should have arrived."""
+    is_late: bool = False
+    problem: str = ''
+    """What is wrong with its newest reading. The driver sets it for one that it cannot read."""
+    points: NDArray[np.complex128] = field(default_factory=lambda: np.empty(0, complex))
+    memory: RangeMemory = field(default_factory=RangeMemory)
+    load: Load = field(default_factory=Load)
+    stamps: Stamps = field(default_factory=Stamps)
+    floor: ScannedFloor | None = None
+    """That on which its newest reading would have shown a person, in the map."""
+    free: FreeFloor = field(default_factory=FreeFloor)
+    is_blocked: bool = False
+    """The body's load or its own parts hide the way ahead."""
+    looks_away: bool = False
+    """The way ahead is outside the view that it states."""
+    way: Cloud | None = None
+    """The body's heading in its frame, when it first showed the floor or a thing there."""
+    has_lost_way: bool = False
+    """It should show the way ahead, and shows nothing there, so it is covered."""
+    view: CloudView = field(default_factory=CloudView)
+    scanner: ScanReader = field(default_factory=ScanReader)
+    open_space: OpenSpace = field(default_factory=OpenSpace)
+
+    def note_way(
+        self, way: Cloud, origin: Cloud, returns: Points, is_covered: bool | None, is_loaded: bool
+    ) -> None:
+        """Another sensor's floor must not hide that one is covered, since each sees other heights.
+
+        Parameters
+        ----------
+        way, origin : the body's heading in the sensor's frame, and the sensor in the base frame.
+        returns : the directions of its level rays that have met something.
+        is_covered : whether a scan's beams ahead are invalid, and not for lack of a thing to meet.
+            None for a cloud, which has no such beams.
+        is_loaded : a load, which may be too near to be measured, is in the hands.
+        """
+        watches, bearings = self.free.watches_way, np.angle(returns)
+        sees_ahead = bool((np.abs(bearings) < AHEAD_RAD).any())
+        has_proved = self.view.sees_low if is_covered is None else sees_ahead
+        if self.way is None and watches and has_proved:
+            self.way = way
+        is_due = self.way is not None and bool(self.way @ way > SAME_WAY)
+        if not (watches or sees_ahead or is_due) and origin[0] > -BEHIND_M and len(bearings):
+            is_due = bool(np.ptp(bearings % math.tau) > WIDE_RAD)
+        is_explained = watches or self.is_blocked or is_loaded or is_covered is False
+        self.has_lost_way = is_due and not is_explained
+
+
+class RangeTopic:
+    """The sensors on `SCAN` or `POINTS`. One thread changes them; any thread may read them."""
+
+    def __init__(self, setup: Setup, name: str) -> None:
+        self._setup, self._topic = setup, setup.topic_of(name)
+        self.sensors: tuple[RangeSensor, ...] = (RangeSensor(self._topic, Delay(setup)),)
+        self._senders: dict[str, Senders] = {}
+        """By frame."""
+
+    def sensor(self, frame: str, sender: str = '') -> RangeSensor:
+        """The sensor that has just sent a reading, which counts from now on."""
+        if sender:
+            self._follow_restart(frame, sender)
+        known = [x for x in self.sensors if x.frame in (frame, None)]
+        found = next((x for x in known if x.sender == sender), None)
+        found = found or next((x for x in known if not (x.sender and sender)), None)
+        if found is None or found.frame is None:
+            found = self._add(frame)
+        found.sender = sender or found.sender
+        return found
+
+    def expect(self, frames: Sequence[str]) -> None:
+        """Add a sensor for each of some frames, before any has been heard."""
+        for frame in frames:
+            self._add(frame)
+
+    def _follow_restart(self, frame: str, sender: str) -> None:
+        senders = self._senders.setdefault(frame, Senders())
+        replaced = senders.heard(sender, self._setup.time(), False).replaced
+        old = next((x for x in self.sensors if (x.frame, x.sender) == (frame, replaced)), None)
+        if old is not None and replaced and replaced not in senders:
+            self._keep([x for x in self.sensors if (x.frame, x.sender) != (frame, sender)])
+            old.sender = sender
+
+    def _add(self, frame: str) -> RangeSensor:
+        new, others = RangeSensor(self._topic, Delay(self._setup)), self.sensors
+        if others[0].frame is None:  # It may be required already.
+            new, others = others[0], ()
+        new.frame = frame
+        self._keep([*others, new])
+        return new
+
+    def _keep(self, sensors: Sequence[RangeSensor]) -> None:
+        frames = [one.frame for one in sensors]
+        for rank, one in enumerate(sensors):
+            one.topic = self._topic + f' in the frame {one.frame!r}' * (len(frames) > 1)
+            if (count := frames.count(one.frame)) > 1:
+                one.topic += f' (sensor {frames[: rank + 1].count(one.frame)} of {count})'
+        self.sensors = tuple(sensors)
