@@ -44,6 +44,8 @@ ON_BODY_M = 1.0
 """[m] from the body's centre within which a frame can be that of a sensor."""
 BLIND_S = 30.0
 """[s] for which a robot waits for its sensors to show floor ahead, before it is unfit."""
+TOUCHES_M = 0.1
+"""[m] from the body's outline within which an obstacle touches it."""
 NO_RETURN = (
     'has no return, and the site states no open space there: check that nothing covers the scanner'
 )
@@ -155,8 +157,19 @@ class RangeInputs:
             self._site = Site(world)
         if is_held_up:
             self._held_up_since = min(self._held_up_since, self._setup.time())
-        elif math.isfinite(self._held_up_since) and not _is_blind(self._heard):
-            self._held_up_since = math.inf
+        if math.isfinite(self._held_up_since):
+            has_ended = not (is_held_up or _is_blind(self._heard))
+            if has_ended or self._is_touched:
+                self._held_up_since = math.inf
+
+    @property
+    def _is_touched(self) -> bool:
+        """An obstacle right before the body may reach into its radius. It then hides the way as a
+        cover does, but no sensor has failed."""
+        radius_m = self._settings.radius_m
+        at = np.concatenate([one.points for one in self._all])
+        is_near = np.abs(at) < radius_m + TOUCHES_M
+        return bool((is_near & (at.real > 0.0) & (np.abs(at.imag) < radius_m)).any())
 
     def forget(self) -> None:
         """Drop the obstacles that are out of view, and the sensors that have never been usable."""

@@ -9,6 +9,8 @@ whereas a cover keeps its beams. Places are complex numbers in the map [m].
 
 from __future__ import annotations
 
+from typing import Any
+
 import numpy as np
 from numpy.typing import NDArray
 from scipy.spatial import KDTree
@@ -71,7 +73,12 @@ class SlidingEdges:
         """Where each edge was when it came to its beam."""
 
     def of_covers(
-        self, angles: NDArray[np.float64], edges: Points, eye: complex, returns: Points, rad: float
+        self,
+        angles: NDArray[np.floating[Any]],
+        edges: Points,
+        eye: complex,
+        returns: Points,
+        rad: float,
     ) -> Mask:
         """Return which edges have uncovered a surface: they have slid along it, and have kept
         their `angles` on the scanner within `rad`."""
