@@ -13,7 +13,7 @@ from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig
 from muster.core.floor.people_speed import Walk, speed_within_sight
 from muster.core.types import Pose2D, TaskState
-from muster.execution.people.speed import speed_near_people
+from muster.execution.people.speed import crossing_speed, speed_near_people
 from muster.execution.people.tracks import PeopleTracks, Track
 from muster.execution.skills import SensedPeople
 from muster.runtime.files.team_file import read_team
@@ -199,3 +199,17 @@ def test_a_robot_beside_a_person_bids_for_work_that_follows_on_another_level(tmp
         team.run_until(lambda: where(team).real > 2, timeout=20)
         second = team.client.submit('go_to', ['ward'])
         assert {one.wait(timeout=200).state for one in (first, second)} == {TaskState.DONE}
+
+
+@pytest.mark.parametrize(
+    ('at', 'heading', 'speed'),
+    [(1 - 0.8j, 1j, CREEP_SPEED), (1 + 0.8j, 1j, 0.6), (1 - 0.9j, -1, 0.6), (-1 - 0.8j, 1j, 0.6)],
+    ids=['before them', 'past their course', 'along it', 'behind them'],
+)
+def test_a_body_creeps_only_across_the_course_of_somebody_who_has_stopped(at, heading, speed):
+    people = PeopleTracks(1.6)
+    for number in range(-15, 30):
+        pose = Pose2D(min(number, 0) / 10, 0.04 * (-1) ** number * (number > 5))
+        people.update(SensedPeople((pose,)), 2 + number / 10)
+    walk = Walk(at, cmath.phase(heading), heading, 0.6, 0.6)
+    assert crossing_speed(walk, people.tracks, 1.6, FloorConfig()) == pytest.approx(speed)
