@@ -68,7 +68,7 @@ class SlidingEdges:
     """Follows the edges between the returns of one scanner and its wide sectors without any."""
 
     def __init__(self) -> None:
-        self._angles = np.empty(0)
+        self._angles: NDArray[np.floating[Any]] = np.empty(0)
         self._places: Points = np.empty(0, complex)
         """Where each edge was when it came to its beam."""
 
