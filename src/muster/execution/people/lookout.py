@@ -35,6 +35,8 @@ STANDS_S, DITHERS_S = 1.0, 6.0
 UNSEEN_S = 3.0
 """[s] after which somebody's place is worth another look."""
 FACES_RAD, LEAST_TURN = 0.12, 0.3
+ASIDE_RAD = 0.5
+"""[rad] from the middle of a picture, beyond which a turn shows more of somebody."""
 BACK_M, WALKED_S = 1.2, 30.0
 """[m] that a body creeps back at most, over floor that it has walked within so many [s]."""
 TRAIL_M = 0.15
@@ -148,12 +150,15 @@ class Lookout:
             return
         places = {one.at for one in view.remembered}
         seen = (complex(at.x, at.y) for at in (view.people.poses if view.people else ()))
-        others = (abs(at - here) for at in seen if at not in places and is_in_way(at))
-        nearest_m = min(others, default=math.inf)
+        others = [at for at in seen if at not in places and is_in_way(at)]
         for one in sorted(view.remembered, key=lambda x: abs(x.at - here)):
             if not is_in_way(one.at) or (one.is_hidden and abs(one.at - here) > IN_WAY_M):
                 continue
-            if one.unseen_s < UNSEEN_S or abs(one.at - here) > nearest_m:
+            # One on the line of sight may be the same person, cut off by the picture's edge.
+            apart = (at for at in others if not geometry.is_within(at, (here, one.at), SAME_M))
+            may_be_cut = one.stands and abs(_bearing_error(one, view)) > ASIDE_RAD
+            is_recent = one.unseen_s < UNSEEN_S and not may_be_cut
+            if is_recent or any(abs(at - here) < abs(one.at - here) for at in apart):
                 return
             if one.at in self._in_vain and self.waits_for is None:
                 self.waits_for, self._held_at = one.at, here
@@ -174,7 +179,7 @@ class Lookout:
     def _command(self, look: _Look, view: BodyView, now: float) -> Twist2D | None:
         """Return None once the look has shown nothing."""
         here, yaw, person = complex(view.pose.x, view.pose.y), view.pose.yaw, look.person
-        error = cmath.phase((person.at - here) * cmath.rect(1.0, -yaw - person.bearing))
+        error = _bearing_error(person, view)
         rate = min(max(TURN_GAIN * abs(error), LEAST_TURN), TURN_LIMIT)
         turn = math.copysign(rate, error) if abs(error) > FACES_RAD else 0.0
         while look.back and abs(look.back[0] - here) < (AIM_M if look.back[1:] else TRAIL_M / 2):
@@ -191,6 +196,12 @@ class Lookout:
         if velocity or turn:
             look.moved_at = now
         return Twist2D(velocity.real, velocity.imag, turn)
+
+
+def _bearing_error(person: Remembered, view: BodyView) -> float:
+    """[rad] by which the body must turn to have somebody in the middle of its picture."""
+    offset = person.at - complex(view.pose.x, view.pose.y)
+    return cmath.phase(offset * cmath.rect(1.0, -view.pose.yaw - person.bearing))
 
 
 def _same(at: complex, view: BodyView) -> Remembered | None:
