@@ -254,7 +254,9 @@ class Walk:
         if any(is_shown(one) for one in early if one.person == self.history[-1].person):
             return True
         watched = [one for one in early if one.now >= due - LEARNS_S - rig.period_s]
-        has_set_off = len(watched) > 1 and watched[0].person != watched[1].person
+        first_steps = (b.now for a, b in itertools.pairwise(self.history) if a.person != b.person)
+        has_walked = next(first_steps, math.inf) <= due - LEARNS_S
+        has_set_off = has_walked and len(watched) > 1 and watched[0].person != watched[1].person
         return has_set_off and all(map(is_shown, watched))
 
     def _sense(self, number: int) -> None:

@@ -57,7 +57,7 @@ def test_the_judges_notice_blindness_in_silence(monkeypatch):
     assert figures['blind_in_silence'] == 2 and figures['walked_into']
 
 
-@pytest.mark.parametrize('seed', [332, 394, 449, 455, 595, 769, 1120])
+@pytest.mark.parametrize('seed', [332, 394, 449, 455, 595, 769, 1070, 1120])
 def test_a_rig_that_once_failed_keeps_clear_of_people_and_tells_of_its_failure(seed):
     figures = sight.figures_of([sight.play(draw_rig(seed))])
     assert not (figures['walked_into'] or figures['blind_in_silence'])
