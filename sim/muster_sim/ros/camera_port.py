@@ -78,7 +78,7 @@ class CameraPort:
         self._ports: list[tuple[Publisher, Publisher, Publisher]] = [
             (
                 node.create_publisher(Image, f'/{robot.name}/camera/image_raw', qos),
-                node.create_publisher(Image, f'/{robot.name}/camera/{_depth_of(robot)}', qos),
+                node.create_publisher(Image, _depth_topic(robot), qos),
                 node.create_publisher(CameraInfo, f'/{robot.name}/camera/camera_info', qos),
             )
             for robot in setup.robots
@@ -217,8 +217,10 @@ class CameraPort:
             depth.publish(_image(header, picture.depth, '32FC1'))
 
 
-def _depth_of(robot: RobotStart) -> str:
-    return 'aligned_depth_to_color/image_raw' if robot.has_stock_drivers else 'depth/image_raw'
+def _depth_topic(robot: RobotStart) -> str:
+    if robot.has_stock_drivers:
+        return f'/{robot.name}/camera/aligned_depth_to_color/image_raw'
+    return f'/{robot.name}/camera/depth/image_raw'
 
 
 def _eye_of(robot: RobotStart) -> Sequence[float]:
