@@ -24,7 +24,7 @@ from functools import partial
 from harness import Report, exit_status, parser, publish
 from loads_jobs import PLACES, ROBOTS, Case, draw_case
 from loads_shop import Shop
-from loads_trouble import INTERRUPTIONS, PEOPLE, Trouble
+from loads_trouble import INTERRUPTIONS, ORDERS, PEOPLE, Trouble
 
 from muster.core.types import separation
 from muster.runtime.preparation import prepare_kernels
@@ -37,6 +37,7 @@ STOPS = [name for name, (_, y, _, _) in PLACES.items() if y]
 AT_STOP_M = 0.9
 """[m] from a place for loads at which a robot has arrived."""
 OF_INVARIANT = {'I21': 'hands_in_running_machine', 'I17': 'false_done', 'I24': 'table_wrong'}
+OF_INVARIANT['control'] = 'moved_while_taken'
 FIGURES = (*OF_INVARIANT.values(), 'overfilled', 'unfinished', 'other_violations')
 
 
@@ -67,9 +68,10 @@ class Run:
 class Play:
     """One run. Its interruptions begin shortly after a robot has arrived at a place for loads."""
 
-    def __init__(self, case: Case, run: Run) -> None:
+    def __init__(self, case: Case, run: Run, has_orders: bool) -> None:
         self.shop, self._case, self._run = Shop(case, run.seed), case, run
         self._rng = random.Random(f'{run.seed}/trouble')
+        self._orders = random.Random(f'{run.seed}/orders') if has_orders else None
         self._arrivals_left = self._rng.randint(1, 4)
         self._is_at_stop = dict.fromkeys(ROBOTS, False)
         self._due = 0
@@ -101,13 +103,21 @@ class Play:
             self._arrivals_left -= has_arrived
             if has_arrived and not self._arrivals_left:
                 after_s = rng.uniform(0, 7)
+                if (own := self._orders) is not None and own.random() < 0.5:
+                    self._schedule(ORDERS, robot, max(after_s + own.uniform(-4, 6), 0.0), own)
                 for _ in range(rng.choice((0, 1, 2, 2, 3, 3))):
                     self._schedule(INTERRUPTIONS, robot, after_s)
                     after_s += rng.uniform(0.2, 4)
 
-    def _schedule(self, table: dict[Trouble, int], robot: str, after_s: float) -> None:
-        (trouble,) = self._rng.choices(list(table), list(table.values()))
-        rng = random.Random(self._rng.random())
+    def _schedule(
+        self,
+        table: dict[Trouble, int],
+        robot: str,
+        after_s: float,
+        own: random.Random | None = None,
+    ) -> None:
+        (trouble,) = (own or self._rng).choices(list(table), list(table.values()))
+        rng = random.Random((own or self._rng).random())
 
         def strike() -> None:
             self._due -= 1
@@ -119,7 +129,7 @@ class Play:
         self.shop.agenda.after(after_s, strike)
 
     def _is_over(self) -> bool:
-        if self._due or self.shop.crew.busy or any(self._open_work()):
+        if self._due or self.shop.pending or self.shop.crew.busy or any(self._open_work()):
             return False
         return self.shop.simulation.checks.stock.can_judge_all
 
@@ -138,11 +148,11 @@ class Play:
             yield from (f'{robot} holds {name}' for name in shop.parcels.all_held_by(robot))
 
 
-def play(seed: int, traces: bool = False) -> Run:
+def play(seed: int, traces: bool = False, has_orders: bool = True) -> Run:
     """Return what a seed comes to."""
     began, case = time.process_time(), draw_case(seed)
     run = Run(seed, case.jobs)
-    game = Play(case, run)
+    game = Play(case, run, has_orders)
     shop = game.shop
     try:
         game.to_the_end()
@@ -185,18 +195,22 @@ def main() -> int:
     options.add_argument(
         '--jobs', type=int, default=len(os.sched_getaffinity(0)), help='processes'
     )
+    options.add_argument(
+        '--without-orders', action='store_true', help='take no control, and revive no task'
+    )
     given = options.parse_args()
+    one = partial(play, has_orders=not given.without_orders)
     first, last = given.seeds or (1, QUICK_RUNS if given.quick else RUNS)
     if given.jobs < 1 or first > last:
         options.error('--jobs must be at least 1, and FIRST at most LAST')
     prepare_kernels()
     if given.trace is not None:
-        runs = [play(given.trace, traces=True)]
+        runs = [one(given.trace, traces=True)]
     else:
         with ProcessPoolExecutor(given.jobs) as pool:
-            runs = list(pool.map(play, given.only or range(first, last + 1)))
+            runs = list(pool.map(one, given.only or range(first, last + 1)))
     publish(report_of(runs), given.json)
-    return exit_status([f'seed {one.seed}' for one in runs if one.failures])
+    return exit_status([f'seed {run.seed}' for run in runs if run.failures])
 
 
 if __name__ == '__main__':

@@ -83,6 +83,8 @@ class Shop(VirtualTeam, Judge):
         self.refusals: list[str] = []
         self.unsent = 0
         """Orders that no leader has answered yet."""
+        self.pending = 0
+        """Orders of the operator whose second half is still to come."""
         self._new_loads = 0
         self._started: dict[int, float] = {}
         """When each command has reached its machine."""

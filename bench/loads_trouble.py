@@ -191,4 +191,21 @@ def take_from_hands(shop: Shop, robot: str, rng: random.Random) -> bool:
     return bool(name)
 
 
+def take_control(shop: Shop, robot: str, rng: random.Random) -> bool:
+    def give_back() -> None:
+        if shop.leader and not shop.crew.busy and shop.simulation.ledger.duty.control_of(robot):
+            shop.ask('perform', 'help_retry', robot=robot)
+        if shop.crew.busy or shop.simulation.ledger.duty.control_of(robot):
+            shop.agenda.after(REPEAT_S, give_back)
+        else:
+            shop.pending -= 1
+
+    shop.ask('perform', 'take_control', robot=robot)
+    shop.pending += 1
+    shop.agenda.after(rng.uniform(5, 40), give_back)
+    return True
+
+
+ORDERS: dict[Trouble, int] = {take_control: 1}
+"""They are drawn apart from the interruptions, and strike among them."""
 PEOPLE: dict[Trouble, int] = {move_load: 4, fill_slot: 2, take_from_hands: 1}

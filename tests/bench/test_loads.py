@@ -75,6 +75,7 @@ ONCE_FAILED = {
 
 def test_the_seeds_that_have_failed_pass():
     command = [sys.executable, PROGRAM, '--json', '--jobs', '1', '--only', *map(str, ONCE_FAILED)]
+    command.append('--without-orders')  # These seeds were found without them.
     finished = subprocess.run(command, capture_output=True, text=True)
     assert finished.returncode == 0, finished.stderr
     report = json.loads(finished.stdout.splitlines()[-1])

@@ -582,7 +582,7 @@ class SetInOrder(msgspec.Struct, frozen=True, tag='set_in_order'):
 
 
 class TakeControl(msgspec.Struct, frozen=True, tag='take_control'):
-    """A working robot is to stop and keep its task, so that the operator can drive it."""
+    """A robot is to stand, and move only as the operator drives it, until it is given back."""
 
     request_id: RequestId
     robot: RobotId
@@ -601,8 +601,10 @@ class RobotOrders(msgspec.Struct, frozen=True, omit_defaults=True):
     charge: int = 0
     takeover: int = 0
     driver: str = ''
-    """The person who has asked for that takeover."""
+    """The person who has asked for that takeover. Both are unused once the team has `control`."""
     is_in_order: bool = False
+    control: HelpRequest | None = None
+    """Set while a person has control of the robot. It is a request without a task."""
 
 
 class PauseRobot(msgspec.Struct, frozen=True, tag='pause_robot'):
@@ -632,6 +634,7 @@ class HelpRequest(msgspec.Struct, frozen=True, kw_only=True):
     id: str
     robot: RobotId
     task_id: TaskId
+    """Empty if an operator has taken control of a robot that has stopped no task for that."""
     attempt: int
     number: int
     """Grows with each request of the robot during an attempt."""
@@ -1094,8 +1097,16 @@ class Duty(_Sparse, frozen=True):
 
     @property
     def inbox(self) -> tuple[HelpRequest, ...]:
-        """The open requests for help."""
-        return tuple(one for one in self.help if not one.answer)
+        """The open requests for help. A robot that is taken over always has one."""
+        asked = {one.robot: one for one in self.help if not one.answer}
+        for robot, orders in self.robot_orders.items():
+            if orders.control is not None:
+                asked.setdefault(robot, orders.control)
+        return tuple(asked.values())
+
+    def control_of(self, robot: RobotId) -> HelpRequest | None:
+        """The record that a person has control of a robot, if anybody has."""
+        return self.orders_of(robot).control
 
     def help_for(self, robot: RobotId) -> HelpRequest | None:
         """A robot's newest request for help."""
@@ -1110,6 +1121,8 @@ class Duty(_Sparse, frozen=True):
         """Why a robot gets no further task; empty if it may."""
         if robot in self.at_home:
             return 'is sent home'
+        if self.robot_orders and self.control_of(robot):
+            return 'is taken over'
         if self.help and any(one.robot == robot for one in self.inbox):
             return 'waits for help'
         return 'is paused' if robot in self.paused else ''

@@ -104,6 +104,7 @@ class _Team:
     at_home: set[RobotId] = field(default_factory=set)
     """Robots that an operator has sent there."""
     paused: set[RobotId] = field(default_factory=set)
+    taken: set[RobotId] = field(default_factory=set)
     halts: set[str] = field(default_factory=set)
     """Interrupted tasks, and reasons for which no task need be awarded."""
     closed_lanes: set[str] = field(default_factory=set)
@@ -118,7 +119,7 @@ class _Team:
 
     def room(self, robot: RobotId, capacity: int) -> bool:
         held = sum(robot in crew for crew in self.holds.values())
-        away = self.unfit | self.at_home | self.paused | self.offline
+        away = self.unfit | self.at_home | self.paused | self.taken | self.offline
         return robot in self.alive - away and held < capacity
 
 
@@ -163,6 +164,8 @@ class _Replay:
             'robot_called_back': lambda record: self._team.at_home.discard(record.subject),
             'robot_paused': lambda record: self._team.paused.add(record.subject),
             'robot_resumed': lambda record: self._team.paused.discard(record.subject),
+            'robot_taken': lambda record: self._team.taken.add(record.subject),
+            'robot_given_back': lambda record: self._team.taken.discard(record.subject),
             'lane_closed': lambda record: self._team.closed_lanes.add(record.detail),
             'lane_opened': lambda record: self._team.closed_lanes.discard(record.detail),
             'robot_leaving': lambda record: self._team.alive.discard(record.subject),

@@ -304,6 +304,12 @@ LEDGER_EVENTS = {
     'robot_ordered': EventKind(
         'leader', '`subject` is to charge, to work in order, or to be driven', reach='duty'
     ),
+    'robot_taken': EventKind(
+        'leader',
+        'A person has [taken control](docs/reference/operations.md#driving) of `subject`',
+        reach='duty',
+    ),
+    'robot_given_back': EventKind('leader', '`subject` moves by itself again', reach='duty'),
     'robot_called_back': EventKind('leader', '`subject` takes work again', reach='duty'),
     'resources_assigned': EventKind(
         'leader',

@@ -99,6 +99,8 @@ class Feature(enum.IntFlag):
     LOAD_MOVES = enum.auto()
     """Stations count the moves in the table of loads, and tasks claim where that has their loads.
     Also `Task.findings`, `Cargo.is_kept` and `Station.occupants`."""
+    KEPT_FACTS = enum.auto()
+    """`RobotOrders.control`, the record of a revival, and hand-overs of earlier attempts."""
 
 
 _ALL = sum(Feature)

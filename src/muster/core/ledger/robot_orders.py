@@ -3,20 +3,20 @@
 
 """Records what operators ask of single robots: to charge, to work in order, or to be driven.
 
-Each robot reads its own record, and follows a new number once.
+Each robot reads its own record. It follows an order to charge once. Control of a robot lasts until
+a person answers its request for help.
 """
 
 from __future__ import annotations
 
 from typing import Any
 
-from msgspec.structs import replace
-
+from muster.core.ledger.features import Feature
+from muster.core.ledger.help_requests import begin_control
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.types import (
     ChargeNow,
-    RobotOrders,
     SetInOrder,
     TakeControl,
     TaskState,
@@ -41,7 +41,9 @@ def set_in_order(request: SetInOrder, state: LedgerState, at: float) -> Applied:
 
 @rule.register(TakeControl)
 def take_control(request: TakeControl, state: LedgerState, at: float) -> Applied:
-    """Have a working robot stop, and open a request for help that the operator has taken."""
+    """Have a robot stand, and open a request for help that the operator has taken."""
+    if state.all_have(Feature.KEPT_FACTS):
+        return begin_control(state, request, at)
     robot = request.robot
     if any(one.robot == robot for one in state.duty.inbox):
         reason = f'{robot} waits for help already; take that with `muster assist take {robot}`'
@@ -60,7 +62,6 @@ def _order(
     state: LedgerState, request: ChargeNow | SetInOrder | TakeControl, detail: str, **fields: Any
 ) -> Applied:
     robot = request.robot
-    orders = state.duty.robot_orders | {robot: replace(state.duty.orders_of(robot), **fields)}
-    state.change_duty(robot_orders={k: x for k, x in orders.items() if x != RobotOrders()})
+    state.change_orders(robot, **fields)
     change = Change('robot_ordered', robot=robot, detail=f'{robot} {detail}')
     return accept(state, request.request_id, '', change)

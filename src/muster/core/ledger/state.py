@@ -49,6 +49,7 @@ from muster.core.types import (
     RequestId,
     Response,
     RobotId,
+    RobotOrders,
     RobotProfile,
     SavedJob,
     Schedule,
@@ -643,6 +644,12 @@ class LedgerState:
         """Have others work than before, or nobody."""
         number = self.duty.number + 1
         self.duty = msgspec.structs.replace(self.duty, number=number, **fields)
+
+    def change_orders(self, robot: RobotId, **fields: Any) -> None:
+        """Change what operators have asked of one robot."""
+        own = msgspec.structs.replace(self.duty.orders_of(robot), **fields)
+        orders = self.duty.robot_orders | {robot: own}
+        self.change_duty(robot_orders={k: x for k, x in orders.items() if x != RobotOrders()})
 
     def adjust_duty(self, **fields: Any) -> None:
         """Make a change that every squad makes by itself, and so needs no new version."""

@@ -22,7 +22,7 @@ _ROUTE = Http(
     'HelpModel',
 )
 _OPTIONS = {'help_id': ('--id', 'ID', 'Refuse if the open request has another id.')}
-_HELPING = 'you are helping with {task}'
+_HELPING = 'you are helping {robot}'
 
 
 def _answer(action: types.HelpAction, said: str, text: str, words: str = '') -> Operation:
@@ -60,7 +60,7 @@ ROWS = (
     ),
     _answer('take_over', _HELPING, 'Take it even if another person has it.', 'take --over'),
     _answer('release', 'anybody may help again', 'Leave the request of ROBOT to other people.'),
-    _answer('retry', 'the robot tries {task} again', 'Have ROBOT try its task or step again.'),
+    _answer('retry', '{robot} goes on', 'Have ROBOT try its task or step again, or give it back.'),
     _answer('skip', '{task} goes on', 'Have ROBOT go on with the next step of its mission.'),
     _answer('done', '{task} is done', 'Mark the whole task of ROBOT as done.'),
     _answer('give_up', '{task} has failed', 'End the task of ROBOT as failed.', 'give-up'),

@@ -190,14 +190,15 @@ ROWS = (
     _order(
         'take_control',
         types.TakeControl,
-        http=Http('POST', '/robots/{robot}/control', 'Stop a working robot, to drive it.'),
+        http=Http('POST', '/robots/{robot}/control', 'Take control of a robot, to drive it.'),
         cli=Cli(
             'robot take-control',
             '{robot} stops for you; `muster assist retry {robot}` lets it resume',
-            'Stop ROBOT in its task, so that you can drive it.\n\n'
-            'The robot keeps the task, and opens a request for help that you have taken. It first '
-            "finishes a `once` step, and may set its load down where that is in nobody's way. "
-            '`muster assist retry` lets it resume.',
+            'Stop ROBOT, so that only you move it, until `muster assist retry` gives it back.\n\n'
+            'This opens a request for help that you have taken. The robot keeps its task, and may '
+            "set its load down where that is in nobody's way. It stays yours when the task ends, "
+            'and after a restart or a gap in the radio. During a `once` step, a command or work '
+            'with partners, it stands but cannot be driven.',
         ),
     ),
     Operation(

@@ -131,6 +131,8 @@ class Causes:
             case WaitKind.OTHER:  # It names a failed errand, or a load in stopped hands.
                 keeps_load = truth.held(robot, Fact.STOPPED) and truth.held(robot, Fact.LOADED)
                 return only_if(keeps_load or truth.has_failed_errand.get(robot), robot)
+            case WaitKind.HELP if truth.held(robot, Fact.TAKEN):
+                return {robot}
             case kind if kind in OF_ITS_TASK:
                 return {one for task in own for one in self.of_task(task, wait)}
         return self.of_team(wait)
@@ -194,7 +196,8 @@ class Causes:
             case WaitKind.CONFIRMATION:
                 return only_if(truth.held(task.id, Fact.UNCONFIRMED), task.id, *crew)
             case WaitKind.HELP:
-                return {one.robot for one in truth.ledger.duty.inbox if one.task_id == task.id}
+                asking = {one.robot for one in truth.ledger.duty.inbox if one.task_id == task.id}
+                return asking | {x for x in (*crew, spec.robot) if truth.held(x, Fact.TAKEN)}
             case WaitKind.RESUMPTION:
                 return only_if(truth.held(task.id, Fact.INTERRUPTED), task.id)
             case WaitKind.PREDECESSOR:

@@ -75,6 +75,8 @@ class Fact(enum.Enum):
     """A vehicle has not driven since it was defective or stalled, so its state is not known."""
     OFF_THE_FLOOR = enum.auto()
     PAUSED = enum.auto()
+    TAKEN = enum.auto()
+    """An operator has control of it."""
     SENT_HOME = enum.auto()
     DISMISSED = enum.auto()
     AT_WORK = enum.auto()
@@ -106,7 +108,7 @@ class Fact(enum.Enum):
 
 
 DOWN = (Fact.SILENT, Fact.FALLEN, Fact.DEFECTIVE)
-IMMOBILE = (*DOWN, Fact.CUT_OFF, Fact.STOPPED, Fact.DISPLACED, Fact.PAUSED)
+IMMOBILE = (*DOWN, Fact.CUT_OFF, Fact.STOPPED, Fact.DISPLACED, Fact.PAUSED, Fact.TAKEN)
 ROUTINE = (Fact.AT_WORK, Fact.STALLED, Fact.STANDING, Fact.LOADED, Fact.UNTRIED, Fact.RUN_DOWN)
 
 
@@ -426,6 +428,7 @@ class Truth:
             (Fact.OFF_THE_FLOOR, 'clear_floor', self.subjects(Fact.SILENT) - ledger.floor.keys()),
             (Fact.EVACUATING, 'evacuate', [''] * duty.is_evacuating),
             (Fact.PAUSED, 'pause_robot', duty.paused),
+            (Fact.TAKEN, 'take_control', [*filter(duty.control_of, self.bodies)]),
             (Fact.SENT_HOME, 'send_home', duty.at_home),
             (Fact.DISMISSED, 'leave', [*filter(self.orders.is_dismissed, self.bodies)]),
             (Fact.CLOSED, 'close_lane', [lane_name(*ends) for ends in ledger.closed_lanes]),

@@ -191,7 +191,8 @@ class ProgressReferee:
         free = [
             self._shared.robots[name]
             for name in sorted(fit & at_work)
-            if sum(task.state is TaskState.AWARDED for task in ledger.held_by(name))
+            if not ledger.duty.control_of(name)
+            and sum(task.state is TaskState.AWARDED for task in ledger.held_by(name))
             < config.auction.schedule_capacity
             and _may_begin(self._shared.robots[name])
             and not (len(parts) > 1 and _is_promised(name, ledger))

@@ -23,6 +23,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from muster.simulation.referees.checker import Report, Run
+from muster.simulation.referees.control import ControlChecker
 from muster.simulation.referees.deliveries import DeliveryChecker
 from muster.simulation.referees.fairness import FairnessReferee
 from muster.simulation.referees.inputs import InputChecker
@@ -158,6 +159,12 @@ INVARIANTS = (
 
 FURTHER_RULES = (
     Invariant('rules', 'Bodies obey areas and restrictions', RuleChecker, needs_given_team=True),
+    Invariant(
+        'control',
+        'A taken robot moves only as it is driven',
+        ControlChecker,
+        needs_given_team=True,
+    ),
     Invariant(
         'starvation',
         'No task waits behind much younger ones for ever',

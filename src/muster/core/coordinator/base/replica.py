@@ -92,6 +92,7 @@ class Told(msgspec.Struct, frozen=True, tag='told', omit_defaults=True):
 
     index: int
     is_shut_down: bool = False
+    is_taken: bool = False
 
 
 class DoneAlone(msgspec.Struct, frozen=True, tag='done_alone'):
@@ -253,6 +254,8 @@ class Replica:
         self._told = max(one.index for one in told)
         self.is_shut_down = told[-1].is_shut_down
         """As the ledger last said. After a restart, no entry is applied until somebody leads."""
+        self.is_taken = told[-1].is_taken
+        """Likewise, whether a person has control of this robot."""
         self.owed = {
             one.credit.task_id: one.credit for one in stored if isinstance(one, DoneAlone)
         }
@@ -586,9 +589,7 @@ class Replica:
         if ready.snapshot is not None:
             self._restore(ready.snapshot)
         self._apply(ready.committed)
-        if self.ledger.duty.is_shut_down != self.is_shut_down and self.applied_index >= self._told:
-            self._told, self.is_shut_down = self.applied_index, not self.is_shut_down
-            self._persist((Told(self._told, self.is_shut_down),))
+        self._store_orders()
         self._known_logs.clear()
         self._is_own_log_in_order = False
         if self.ledger.enabled & ~self._features and shortfall(
@@ -608,6 +609,14 @@ class Replica:
             self._snapshot = self.applied_index, self.ledger.encode_in_slices()
             self._continue_snapshot()
         return True
+
+    def _store_orders(self) -> None:
+        """Write down the orders that must hold after a restart, before anybody leads."""
+        duty = self.ledger.duty
+        orders = duty.is_shut_down, duty.control_of(self.raft.config.me) is not None
+        if orders != (self.is_shut_down, self.is_taken) and self.applied_index >= self._told:
+            self._told, (self.is_shut_down, self.is_taken) = self.applied_index, orders
+            self._persist((Told(self._told, *orders),))
 
     def _continue_snapshot(self) -> None:
         """Encode one more slice, so that no step takes longer with the backlog."""
@@ -644,7 +653,7 @@ class Replica:
             records += map(DoneAlone, self.owed.values())
         if self.applied_index > self._told or ready.is_checkpoint:
             self._told = max(self._told, self.applied_index)
-            records.append(Told(self._told, self.is_shut_down))
+            records.append(Told(self._told, self.is_shut_down, self.is_taken))
         self._saving[self._persist(records, ready.is_checkpoint)] = ready.sequence
 
     def _restore(self, snapshot: Snapshot) -> None:

@@ -27,6 +27,7 @@ class Errand(enum.Enum):
     LET_GO = 'lets go of the load of a mission that has ended early'
     LAST_STOP = 'sits down or leaves the lanes before its battery is empty'
     IDLE = 'goes to where it waits for work'
+    DRIVEN = 'stands, or is driven by the person who has taken control of it'
 
 
 CASUAL_ERRANDS = (Errand.WAY_AHEAD, Errand.MAKE_ROOM, Errand.IDLE)

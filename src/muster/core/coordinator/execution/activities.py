@@ -30,6 +30,7 @@ from muster.core.coordinator.execution.energy.last_stop import NEARLY_EMPTY
 from muster.core.coordinator.execution.errands import Errands
 from muster.core.coordinator.execution.evacuation import EVACUATING
 from muster.core.coordinator.execution.right_of_way import BLOCKED_INSIDE
+from muster.core.ledger.help_requests import TAKEN_REASON
 
 PAUSED = 'the team is paused'
 
@@ -102,6 +103,15 @@ ACTIVITIES = (
         holds=True,
         interrupts=lambda x: PAUSED,
         spares=(Activity.DOCKED, Activity.HELP),
+    ),
+    Row(
+        Errand.DRIVEN,
+        lambda x: x.state.control.is_taken,
+        Errands.be_driven,
+        holds=True,
+        interrupts=lambda x: TAKEN_REASON,
+        spares=(Activity.HELP, Activity.ONCE, Activity.TASK),
+        reason_to_end=Errands.reason_to_end_driving,
     ),
     Row(Activity.PAUSE, lambda x: x.state.is_paused(), holds=True),
     Row(Activity.CYCLE, Errands.awaits_machine, holds=True),

@@ -269,6 +269,13 @@ class Errands:
         is_busy = state.reason_to_rest() or state.charging.swap.dock
         return state.has_lease and not (is_paused or is_busy)
 
+    def be_driven(self) -> Running | None:
+        return self.state.control.set_out(self.now.work) if self.state.may_be_driven() else None
+
+    def reason_to_end_driving(self, running: Running) -> str:
+        state = self.state
+        return state.control.reason_to_stop(running) if state.may_be_driven() else 'it must stand'
+
     def must_leave_zone(self) -> bool:
         if self.way.should_step_out(None if self.unloading.is_busy else self._chosen):
             return True

@@ -223,6 +223,8 @@ class Evacuation:
             return f'is unfit: {report.unfit_reason}'
         if self._config.me in self._ledger.duty.paused:
             return 'is paused'
+        if self._ledger.duty.control_of(self._config.me):
+            return f'is taken over: drive it out, or run `muster assist retry {self._config.me}`'
         if wait is not None and wait.kind in (WaitKind.SITE, WaitKind.UPGRADE):
             return f'waits for {wait.words}'
         return '' if WALK in self._config.skills else f'lacks the skill {WALK}'

@@ -10,7 +10,7 @@ from collections import deque
 
 from msgspec.structs import replace
 
-from muster.core.coordinator.execution.work_state import WorkState
+from muster.core.coordinator.execution.work_state import NOT_SENSED, WorkState
 from muster.core.coordinator.planning.zone_queues import has_zone_queue
 from muster.core.ledger.commands import EndTask
 from muster.core.membership.accrual import Link
@@ -82,6 +82,8 @@ class Heartbeats:
         period_s, raft = self._config.membership.report_when(slowdown), self._config.raft
         self._report_due = now.steady + period_s
         report, asked = self._state.report, self._state.help.request
+        if asked is None and report.unfit_reason != NOT_SENSED:
+            asked = self._state.control.note(report.pose, self._state.running)
         beat = Heartbeat(
             sent_at=now.steady,
             report=report if asked is None else replace(report, help=asked),

@@ -35,12 +35,14 @@ from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Running
+from muster.core.ledger.help_requests import TAKEN_REASON
 from muster.core.ledger.ledger import Ledger
 from muster.core.stations import steps_of
 from muster.core.types import (
     ASKED,
     FALLEN,
     OUT_OF_RETRIES,
+    STUCK,
     TAKEN_OVER,
     HelpRequest,
     Outcome,
@@ -61,6 +63,12 @@ FIT_WITHIN_S = 2.0
 """[s] for which an answer waits for an unfit robot. It can overtake the release of a stop."""
 AWAY_M = 0.6
 """[m] from the place of its work within which a robot stays where a person has put it."""
+
+
+def drive_spec(config: CoordinatorConfig, person: str, step: int, keeps_load: bool) -> TaskSpec:
+    """Return the work in which a body obeys a person, at the index of a mission's step."""
+    terms = json.dumps({'by': person, 'speed': config.help.drive_speed})
+    return TaskSpec(kind=DRIVE, parameters=terms, first_step=step, keeps_load=keeps_load)
 
 
 class Help:
@@ -88,6 +96,7 @@ class Help:
         self._asked_at = Pose2D(0.0, 0.0)
         self._was_driven = self._is_returning = False
         self._cannot_return = ''
+        self._keeps_load = False
 
     def ask(
         self, running: Running, end: SkillEnded, step: int, report: RobotReport, now: float
@@ -103,7 +112,7 @@ class Help:
         if not cause:
             return False
         if cause == TAKEN_OVER:
-            end = replace(end, detail='an operator has taken control')
+            end = replace(end, detail=TAKEN_REASON)
         elif end.outcome is Outcome.STOPPED:
             end = replace(end, outcome=Outcome.ROBOT_FAILED, detail='the robot fell')
         self._failure, running.stopping_because = end, ''
@@ -118,6 +127,7 @@ class Help:
             step=step,
         )
         self._asked_at, self._was_driven, self._cannot_return = report.pose, False, ''
+        self._keeps_load = cause == TAKEN_OVER
         self._open(request, end.detail, report.pose, now)
         return True
 
@@ -131,13 +141,20 @@ class Help:
         self._driver, self._drive_at = None, now + REDRIVE_S
 
     def tick(
-        self, running: Running, report: RobotReport, may_move: bool, has_parcel: bool, now: float
+        self,
+        running: Running,
+        report: RobotReport,
+        may_move: bool,
+        has_parcel: bool,
+        now: float,
+        is_over: bool = False,
     ) -> SkillEnded | int | None:
         """Follow the ledger. Call it after any reason to stop is set.
 
         Parameters
         ----------
         has_parcel : an earlier step of the mission has picked a parcel, and none has dropped it.
+        is_over : the mission's last step was confirmed meanwhile.
 
         Returns
         -------
@@ -146,17 +163,14 @@ class Help:
         """
         request, failure = self.request, self._failure
         assert request is not None and failure is not None
-        known = self._ledger.duty.help_for(self._me)
-        helper, answer = (
-            (known.helper, known.answer) if known and known.id == request.id else ('', '')
-        )
+        helper, answer = self._answer_to(request)
         running.wait = Wait(WaitKind.HELP, helper, f'{self._me}: {request.reason}')
-        is_open = not (answer or running.stopping_because)
+        is_open = not (answer or running.stopping_because or is_over)
         if helper:
             self._unhelped_since = now
         can_move = may_move and report.is_fit
         if self._is_returning:
-            self._watch_return(running, can_move)
+            self._watch_return(running, can_move and bool(answer))
             return None
         self._let_drive(running, helper if is_open and can_move else '', now)
         if self._driver is not None:
@@ -164,6 +178,8 @@ class Help:
             return None
         if running.stopping_because:
             return self._close(replace(failure, outcome=Outcome.STOPPED, is_impossible=False))
+        if is_over:
+            return self._close(replace(failure, outcome=Outcome.SUCCEEDED, detail='confirmed'))
         running.activity = running.wait.activity
         if 0 < self._rules.timeout_s < now - self._unhelped_since:
             detail = f'{failure.detail}; nobody helped within {self._rules.timeout_s:g} s'
@@ -177,19 +193,28 @@ class Help:
             return None
         return self._obey(running, report, may_move, has_parcel, now)
 
+    def _answer_to(self, request: HelpRequest) -> tuple[str, str]:
+        """Return the helper and the answer. An answer waits while the robot is taken anew."""
+        known, orders = self._ledger.duty.help_for(self._me), self._ledger.duty.orders_of(self._me)
+        if orders.control is not None:
+            return orders.control.helper, ''
+        if known is not None and known.id == request.id:
+            return known.helper, known.answer
+        is_given_back = request.cause == TAKEN_OVER and not orders.takeover
+        return '', 'retry' if is_given_back else ''  # That was before the ledger had the request.
+
     def _obey(
         self, running: Running, report: RobotReport, may_move: bool, has_parcel: bool, now: float
     ) -> SkillEnded | int | None:
         """Retry or skip the step, as `tick` does."""
         request, failure = self.request, self._failure
-        known = self._ledger.duty.help_for(self._me)
-        assert request is not None and failure is not None and known is not None
-        helper, answer = known.helper, known.answer
+        assert request is not None and failure is not None
+        helper, answer = self._answer_to(request)
         self._answered_at = min(self._answered_at, now)
         if not report.is_fit:
             if now - self._answered_at >= FIT_WITHIN_S:
                 reason = f'it cannot go on yet: {report.unfit_reason}'
-                self._open(request, reason, report.pose, now)
+                self._ask_again(request, reason, report.pose, now)
         elif answer == 'skip':
             detail = f'{helper} skipped step {request.step}'
             return self._close(
@@ -237,6 +262,11 @@ class Help:
             driven_m=0.0,
         )
 
+    def _ask_again(self, request: HelpRequest, reason: str, pose: Pose2D, now: float) -> None:
+        """A robot that was given back is no longer taken over, but it cannot go on either."""
+        cause = STUCK if request.cause == TAKEN_OVER else request.cause
+        self._open(replace(request, cause=cause), reason, pose, now)
+
     def _close(self, end: SkillEnded) -> SkillEnded:
         self.request = None
         return end
@@ -249,12 +279,8 @@ class Help:
             self._outbox.stop(StopTask(running.task_id, running.attempt, 'the driving is over'))
         elif self._driver is None and person and now >= self._drive_at:
             self._driver, self.repeat = person, self.repeat + 1
-            spec = TaskSpec(
-                kind=DRIVE,
-                parameters=json.dumps({'by': person, 'speed': self._rules.drive_speed}),
-                first_step=max(self.request.step - 1, 0),
-                keeps_load=self.request.cause == TAKEN_OVER,
-            )
+            step = max(self.request.step - 1, 0)
+            spec = drive_spec(self._config, person, step, self._keeps_load)
             self._outbox.start(StartTask(running.task_id, running.attempt, spec, self.repeat))
 
     def _place_of_work(self, running: Running, answer: str, here: Pose2D) -> Stop | None:
@@ -275,7 +301,7 @@ class Help:
         if why := self._cannot_return:
             self._cannot_return = ''
             reason = f'it cannot return to the place of its work, so drive it there: {why}'
-            self._open(self.request, reason, here, now)
+            self._ask_again(self.request, reason, here, now)
         elif may_move and now >= self._drive_at:
             self._is_returning, self._driver = True, WALK
             spec = TaskSpec(

@@ -67,6 +67,8 @@ class MissionRun:
         self._action: Step | None = None
         """The current step as the ledger has resolved it, if it has."""
         self._failures = 0
+        self._repeat = 0
+        """With which the current step begins, if the body was driven before it."""
         self._worked_s, self._ticked_at = 0.0, 0.0
         self._has_timed_out = False
         self._last_result: TaskResult | None = None
@@ -79,6 +81,8 @@ class MissionRun:
         """Start the next step if it is cleared. Call it after any reason to stop is set."""
         running = self.running
         elapsed_s, self._ticked_at = now - self._ticked_at, now
+        if self._state.help.request is not None and not self._is_body_busy:
+            return None
         if not running.stopping_because and not self._follow_steps():
             return replace(self._end(Outcome.SUCCEEDED, ''), result=self._last_result)
         if self._is_body_busy:
@@ -109,7 +113,7 @@ class MissionRun:
         if self._unable:
             return self._end(Outcome.STOPPED, self._unable)
         self._action = None if any(one.kind == MEET for one in self._steps) else action
-        self.start_step(self._state.help.next_repeat() if self._failures else 0)
+        self.start_step(self._state.help.next_repeat() if self._failures else self._repeat)
         return None
 
     def _follow_steps(self) -> bool:
@@ -154,6 +158,29 @@ class MissionRun:
     def is_body_busy(self) -> bool:
         """The body has been given the current step."""
         return self._is_body_busy
+
+    @property
+    def needs_robot_in_place(self) -> bool:
+        """A machine or a partner counts on the robot to stay where it waits."""
+        step = self._steps[self._index]
+        return bool(step.command) or step.kind == MEET
+
+    @property
+    def is_confirmed_at_end(self) -> bool:
+        """The last step only waits for a confirmation, and that has come."""
+        task = self._ledger.tasks.get(self.running.task_id)
+        if task is None or task.progress is None or self.step != len(task.spec.steps):
+            return False
+        is_cleared = task.progress.is_cleared and is_same_step(self._progress(), task.progress)
+        return is_cleared and self._steps[self._index].kind == CONFIRM
+
+    def resume(self, repeat: int) -> None:
+        """Go on after a person has helped, during the current step or before it."""
+        if self._is_body_busy:
+            self.start_step(repeat)
+        else:
+            self._repeat, self._waits_since = repeat, None
+            self._show_wait()
 
     def start_step(self, repeat: int = 0) -> None:
         """Give the body the current step."""
@@ -232,7 +259,7 @@ class MissionRun:
             return msgspec.structs.replace(self._end(Outcome.TASK_FAILED, detail), result=result)
         self._index += 1
         self.running.has_worked = False  # The ledger keeps the steps that are done.
-        self._waits_since, self._action, self._failures = None, None, 0
+        self._waits_since, self._action, self._failures, self._repeat = None, None, 0, 0
         self._last_result = result
         self._note(result)
         return None
@@ -242,6 +269,10 @@ class MissionRun:
         self._claims.make(NoteStep(running.task_id, running.attempt, self._config.me, progress))
         if (step := self._steps[self._index]).once and step.is_skill and not step.status:
             self._state.suspension.keep_from_now(running)
+        self._show_wait()
+
+    def _show_wait(self) -> None:
+        running = self.running
         running.wait = _AT_FIRST.get(self._steps[self._index].kind)
         self._show(0.0, running.wait.activity if running.wait else 'starting')
 

@@ -10,7 +10,8 @@ from muster.core.types import RobotId, RobotOrders
 
 
 class OwnOrders:
-    """An order to charge or to be driven is for the process that runs when it is given."""
+    """An order to charge is for the process that runs when it is given. So is a takeover, until
+    every robot's release has `control`."""
 
     def __init__(self, me: RobotId, ledger: Ledger) -> None:
         self._me, self._ledger = me, ledger

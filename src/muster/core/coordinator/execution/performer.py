@@ -61,6 +61,7 @@ from muster.core.types import (
     Severity,
     TaskId,
 )
+from muster.core.waits import Wait
 
 IDLE_LOOK_S = 0.35
 """[s] between looks at the body of a robot that waits for nothing, if nothing happens."""
@@ -202,31 +203,43 @@ class Performer:
     def _see_to_help(self, running: Running, now: float) -> None:
         """Wait for a person, and do what they say."""
         state = self.state
-        may_move = state.has_lease and not (state.is_holding() or state.is_paused())
         mission = self._errands.mission
         has_parcel = mission is not None and bool(self._unloading.kept(running, mission.step))
-        result = state.help.tick(running, state.report, may_move, has_parcel, now)
+        may_move = state.may_be_driven()
+        is_over = mission is not None and mission.is_confirmed_at_end
+        result = state.help.tick(running, state.report, may_move, has_parcel, now, is_over)
         if isinstance(result, SkillEnded):
             self._end_step(running, result, now)
         elif result is not None and self._errands.mission is not None:
-            self._errands.mission.start_step(result)
+            self._errands.mission.resume(result)
         elif result is not None:
             ledger = self._replica.ledger
             spec = spec_for_attempt(ledger, ledger.tasks[running.task_id])
             self._outbox.start(StartTask(running.task_id, running.attempt, spec, result))
 
-    def _stop_for_takeover(self) -> None:
-        """Stop the body at the next moment at which its step can be begun again."""
+    def _stop_for_takeover(self, now: float) -> None:
+        """Ask for the person at the next moment at which the step can be begun again."""
         state, running, mission = self.state, self.state.running, self._errands.mission
         task = self._replica.ledger.tasks.get(running.task_id) if running else None
         if running is None or task is None or task.sets_out_together or state.help.request:
             state.orders.end_takeover()
             return
-        is_between = mission is not None and not mission.is_body_busy
-        must_finish = is_between or self._errands.is_at_once_step() or running.is_suspended
-        if not (must_finish or running.stopping_because or state.help.is_being_taken):
+        if running.is_suspended or running.stopping_because or state.help.is_being_taken:
+            return
+        if mission is None or mission.is_body_busy:
+            if not self._errands.is_at_once_step():
+                state.help.is_being_taken = True
+                self._outbox.stop(StopTask(running.task_id, running.attempt, 'it is taken over'))
+        elif not mission.needs_robot_in_place:
             state.help.is_being_taken = True
-            self._outbox.stop(StopTask(running.task_id, running.attempt, 'it is taken over'))
+            end = SkillEnded(running.task_id, running.attempt, Outcome.STOPPED, '')
+            state.help.ask(running, end, mission.step, state.report, now)
+
+    def _wait_for_control(self) -> Wait | None:
+        """Return why a robot that is taken stands, unless its body obeys only the person."""
+        running = self.state.running
+        is_driven = running is not None and running.errand is Errand.DRIVEN
+        return None if is_driven or self.state.help.request else self.state.control.wait
 
     def _end_step(self, running: Running, event: SkillEnded, now: float) -> None:
         if self._errands.mission is None:
@@ -324,8 +337,8 @@ class Performer:
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, work_now)
-        if self.state.orders.is_taken_over:
-            self._stop_for_takeover()
+        if self.state.control.is_taken or self.state.orders.is_taken_over:
+            self._stop_for_takeover(work_now)
         self._hand_rules.tick(self._step)
         mission, must_return = self._errands.mission, self._errands.must_return()
         if mission is not None:
@@ -335,7 +348,7 @@ class Performer:
         may_retreat = not self._config.radio.retreat_m or activities.may_retreat(self._errands)
         people_go_first = self._config.people is not None and self._errands.is_alarmed()
         self._way.permit(may_retreat, must_return, people_go_first)
-        hold = self._stations.standstill(self.state.report.pose)
+        hold = self._wait_for_control() or self._stations.standstill(self.state.report.pose)
         if self.state.running is not None and self.waiting.is_blocked_by_teammate:
             self._way.note_blocked(self.state.running, work_now)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease, hold)
@@ -367,6 +380,7 @@ class Performer:
             and not (self._errands.mission or (state.schedule and state.running is None))
             and not (reserved and any(one.robot == me for one in reserved.values()))
             and state.help.request is None
+            and not state.control.is_taken
         )
 
     def _would_work_alone(self, now: Instant) -> bool:
@@ -403,7 +417,7 @@ class Performer:
             is_unconfirmed=mission is not None and mission.is_unconfirmed(now),
             awaits_station=self._stations.is_overdue,
             is_paused=state.is_paused(),
-            needs_help=state.help.request is not None,
+            needs_help=state.help.request is not None or state.control.is_taken,
         )
         if state.hold_up.reason != before:
             self.heartbeats.hurry()

@@ -77,6 +77,7 @@ class Waiting:
             errands = self._errands() if self._state.report.is_fit else {}
             held_up = self._between_attempts(errands) if errands or self._failed else None
             is_stalled = held_up is not None or not TO_ANY_SPOT.isdisjoint(errands)
+            is_stalled |= self._state.control.is_taken
             self._headway.since = min(self._headway.since, now.work) if is_stalled else math.inf
             wait = standstill or self._while_idle() or held_up
         else:
@@ -174,7 +175,7 @@ class Waiting:
             return Immobility.STOPPED if state.report.unfit_reason == STOPPED else Immobility.UNFIT
         if self._config.me in duty.paused:
             return Immobility.PAUSED
-        if state.running is not None or can_make_room:
+        if state.running is not None or can_make_room or state.control.is_taken:
             return None
         return Immobility.TEAM_PAUSED if duty.pause else Immobility.PARKED
 

@@ -13,9 +13,10 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import Displacement, Whereabouts
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.base.running import CASUAL_ERRANDS, Running
+from muster.core.coordinator.base.running import CASUAL_ERRANDS, Errand, Running
 from muster.core.coordinator.base.standstill import standstill
 from muster.core.coordinator.execution.charging import Charging
+from muster.core.coordinator.execution.control import Control
 from muster.core.coordinator.execution.energy.battery_alert import BatteryAlert
 from muster.core.coordinator.execution.energy.last_stop import NEARLY_EMPTY, LastStop
 from muster.core.coordinator.execution.evacuation import Evacuation
@@ -31,6 +32,7 @@ from muster.core.coordinator.peers.suspension import Suspension
 from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.planner import Planner
+from muster.core.ledger.help_requests import TAKEN_REASON
 from muster.core.ledger.task import Task
 from muster.core.progress.obstructions import refusal_for
 from muster.core.types import STOPPED, Instant, Outlook, Pause, RobotReport, TaskId
@@ -68,6 +70,7 @@ class WorkState:
         self.way_home = WayHome(config, replica.ledger, replica.incarnation)
         self.evacuation = Evacuation(config, replica.ledger, outbox, replica.incarnation)
         self.help = Help(config, replica.ledger, outbox)
+        self.control = Control(config, replica)
         self.hold_up = HoldUp()
         self.suspension = Suspension(config, replica.ledger)
         self.pledges = Pledges()
@@ -133,8 +136,13 @@ class WorkState:
         return self.replica.ledger.duty.pause is Pause.HOLDING
 
     def is_paused(self) -> bool:
-        """Its body stands, and it keeps its tasks."""
-        return standstill(self.config, self.replica.ledger) is not None
+        """Its body walks nowhere by itself."""
+        return self.control.is_taken or standstill(self.config, self.replica.ledger) is not None
+
+    def may_be_driven(self) -> bool:
+        """Nothing keeps its body from obeying a person."""
+        is_held = self.is_holding() or standstill(self.config, self.replica.ledger) is not None
+        return self.has_lease and not is_held
 
     def reason_to_retire(self) -> str:
         """Why others are to do all that this robot has not begun; empty when it works."""
@@ -157,7 +165,7 @@ class WorkState:
             needed = set(tools_for(task.spec, self.config.skills))
             is_blocked = needed.isdisjoint(wait.names) and (needed or task.sets_out_together)
             return LACKS_TOOL if is_blocked else ''
-        is_at_work = self.help.request is None
+        is_at_work = self.help.request is None and not self.control.is_taken
         if is_at_work and self.planner.would_interrupt(self.model(), task.spec.priority):
             return ''
         return self.hold_up.reason
@@ -200,7 +208,7 @@ class WorkState:
 
     def outlook(self) -> Outlook:
         running = self.running
-        if running is not None and running.errand in CASUAL_ERRANDS:
+        if running is not None and running.errand in (*CASUAL_ERRANDS, Errand.DRIVEN):
             running = None  # A robot on its way ahead can do something else at any moment.
         if running is not None and running.is_charging:
             outlook = self.charging.outlook(self.report)
@@ -218,6 +226,8 @@ class WorkState:
             return reason
         if wait := standstill(self.config, self.replica.ledger):
             return 'an operator has paused it' if wait.kind is WaitKind.PAUSE else wait.activity
+        if self.control.is_taken:
+            return TAKEN_REASON
         if not self.report.is_fit:
             return self.report.unfit_reason
         if self.charging.swap.dock and self.running is None:

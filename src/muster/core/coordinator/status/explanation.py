@@ -192,6 +192,8 @@ def _awaited(ledger: LedgerState, task: Task, now: float) -> Iterator[Wait]:
         yield Wait(WaitKind.EVACUATION)
     needed = dict.fromkeys((*task.crew, task.spec.robot))
     yield from (Wait(WaitKind.PAUSE, one) for one in needed if one in ledger.duty.paused)
+    for taken in filter(None, map(ledger.duty.control_of, needed)):
+        yield Wait(WaitKind.HELP, taken.helper, f'{taken.robot}: {taken.reason}', taken.asked_at)
     if ledger.duty.pause:
         yield Wait(WaitKind.PAUSE)
     for one in dict.fromkeys(task.spec.predecessors):

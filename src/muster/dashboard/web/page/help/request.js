@@ -30,7 +30,7 @@ export function requestCard(team, { id, robot, task_id, cause, step }, steering,
       // The second half of a double click could hit the button that takes this one's place.
       if (event.detail > 1) return;
       pad.letGo();
-      if (warning && !(await confirm(`${text}: ${robot}, ${task_id}?`, warning(), text))) return;
+      if (warning && !(await confirm(`${text}: ${robot}${task_id ? `, ${task_id}` : ''}?`, warning(), text))) return;
       wantsPad = action.startsWith('take');
       await steering.ask({ type: 'answer_help', robot, action, help_id: id }, () => said);
     });
@@ -43,9 +43,13 @@ export function requestCard(team, { id, robot, task_id, cause, step }, steering,
   const answers = [
     cause === 'taken_over' ? button('Let it resume', 'retry', `${robot} resumes.`) : button('Retry', 'retry', `${robot} tries again.`),
     ...(step ? [button('Skip the step', 'skip', `${robot} goes on without step ${step}.`)] : []),
-    button('Mark done', 'done', `${task_id} is done.`, () => 'The whole task counts as done, and tasks that wait for it can start.'),
-    button('Give up', 'give_up', `${task_id} has failed.`, () => 'The task fails, and is not tried again.', '.grave'),
   ];
+  if (task_id) {
+    answers.push(
+      button('Mark done', 'done', `${task_id} is done.`, () => 'The whole task counts as done, and tasks that wait for it can start.'),
+      button('Give up', 'give_up', `${task_id} has failed.`, () => 'The task fails, and is not tried again.', '.grave'),
+    );
+  }
   const choices = element('div.choices', {}, take, takeOver, ...answers, release);
   const show = element('button.chip', { type: 'button', onclick: () => choose({ kind: 'robot', id: robot }) }, 'Show on the map');
   const header = element('header', {}, element('h2', {}, `${robot} ${HELP_CAUSES[cause] ?? plain(cause)}`), waited, show);
