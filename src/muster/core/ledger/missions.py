@@ -22,6 +22,7 @@ from muster.core.ledger.loads.hand_overs import handed_over, note_hand_overs
 from muster.core.ledger.loads.history import newest_of
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
+from muster.core.loads import open_picks
 from muster.core.missions import (
     CLEANUP_OF,
     PICK,
@@ -50,6 +51,8 @@ from muster.core.types import (
 )
 
 CLEANUP_PRIORITY = 255
+MOST_REACHED = 8
+"""Earlier attempts whose last step a task remembers."""
 _ENDS = ('task_cancelled', 'task_failed')
 
 
@@ -104,6 +107,8 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
     result = progress.result.after(task.result) if progress.result else task.result
     if task.progress is not None and task.progress.attempt == progress.attempt:
         changes += finish_step(state, task, progress.result, command.at)
+    elif task.progress is not None and is_top and state.all_have(Feature.KEPT_FACTS):
+        _note_reached(state, task, task.progress)
     task = state.move(state.tasks[task.id], task.state, progress=progress, result=result)
     if task.loads and is_top:
         changes += note_hand_overs(state, task)
@@ -113,6 +118,13 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
     if is_plain:
         changes.append(step_change(task))
     return Applied(tuple(changes))
+
+
+def _note_reached(state: LedgerState, task: Task, last: Progress) -> None:
+    """A silent robot may yet report that a receiver has taken its load at that step."""
+    if open_picks(task.spec.steps, last.step):
+        reached = [*(task.reached or {}).items(), (last.attempt, last.step)]
+        state.move(task, task.state, reached=dict(reached[-MOST_REACHED:]))
 
 
 def step_change(task: Task) -> Change:

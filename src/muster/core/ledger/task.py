@@ -142,6 +142,8 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """The events of the loads that it has moved, oldest first; see `Client.loads`."""
     findings: tuple[Cargo, ...] | msgspec.UnsetType = msgspec.UNSET
     """What its robots have found at stations; see `muster.core.loads.FINDINGS`."""
+    reached: dict[int, int] | msgspec.UnsetType = msgspec.UNSET
+    """By earlier attempt: the step at which it has ended with a load."""
 
     @property
     def revision(self) -> str:

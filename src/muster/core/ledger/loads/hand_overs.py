@@ -27,7 +27,7 @@ def handed_over(state: LedgerState, task: Task) -> list[Cargo]:
         for one in newest_of(task).values()
         if (one.event, one.attempt) == (LoadEvent.RELEASED, task.progress.attempt)
         and 0 <= one.step < min(task.progress.step, len(task.spec.steps))
-        and _ends_delivery(task.spec.steps, one)
+        and ends_delivery(task.spec.steps, one)
     ]
 
 
@@ -50,7 +50,7 @@ def hand_over_change(task: Task, report: Cargo) -> Change:
     return Change('load_handed_over', task.id, task.attempt, task.robot, report.name, data)
 
 
-def _ends_delivery(steps: Sequence[Step], report: Cargo) -> bool:
+def ends_delivery(steps: Sequence[Step], report: Cargo) -> bool:
     """A load that is taken on its way to another destination is still owed."""
     if steps[report.step].kind != PICK or steps[report.step].is_handed_over:
         return False

@@ -11,7 +11,6 @@ from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs import stock
 from muster.core.ledger.loads.findings import note_finding
-from muster.core.ledger.loads.hand_overs import note_hand_overs
 from muster.core.ledger.loads.history import (
     add_report,
     location_at,
@@ -19,13 +18,12 @@ from muster.core.ledger.loads.history import (
     table_of,
     with_entry,
 )
+from muster.core.ledger.loads.releases import follow_release, forget_searches, is_late_release
 from muster.core.ledger.loads.table import LoadRow, LoadTable, Location
-from muster.core.ledger.missions import restart_after_hand_overs
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.section import KEPT, Backup, Correction, Field, Names, Scope, Section
 from muster.core.ledger.state import Applied, Change, LedgerState
-from muster.core.loads import FINDINGS, HANDLING, IN_HANDS, LoadEvent
-from muster.core.missions import GO_TO
+from muster.core.loads import FINDINGS, IN_HANDS, LoadEvent
 from muster.core.site.renames import renamed_cargo
 from muster.core.types import Cargo, FindLoad, RemoveLoad, TaskState
 
@@ -37,19 +35,13 @@ def note_cargo(state: LedgerState, command: NoteCargo) -> Applied:
     """Record a robot's report of a load."""
     if command.cargo.event in FINDINGS:
         return note_finding(state, command)
-    result, task = stock.note_cargo(state, command), state.tasks.get(command.task_id)
-    if (
-        command.cargo.event != LoadEvent.RELEASED
-        or task is None
-        or task.order
-        or not task.progress
-    ):
-        return result
-    step = task.spec.steps[task.progress.step]
-    if step.is_skill and step.kind not in (GO_TO, *HANDLING):
-        return result  # If a user's skill is repeated, it needs its load again.
-    if (changes := note_hand_overs(state, task)) and task.state is TaskState.PENDING:
-        restart_after_hand_overs(state, state.tasks[task.id])
+    task, report = state.tasks.get(command.task_id), command.cargo
+    if task is None:
+        return Applied()
+    if is_late := is_late_release(state, task, report):
+        forget_searches(state, task, report)
+    result = stock.note_cargo(state, command)
+    changes = follow_release(state, state.tasks[task.id], report, is_late)
     return Applied((*result.changes, *changes))
 
 
