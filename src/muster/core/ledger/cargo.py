@@ -113,9 +113,18 @@ def note(state: LedgerState, command: NoteCargo) -> Applied:
     return Applied((Change('parcel_left', task.id, cargo.attempt, cargo.robot, str(cargo), data),))
 
 
+def with_late_report(heir: Task, report: Cargo) -> Task:
+    """Return a task with a report that was made for the one which it revives."""
+    if load_history.is_unrecorded(heir, report):
+        heir = msgspec.structs.replace(heir, loads=load_history.with_report(heir, report))
+    is_newest = _is_newest(heir, report)
+    return msgspec.structs.replace(heir, cargo=without_event(report)) if is_newest else heir
+
+
 def _heirs(state: LedgerState, task: Task) -> list[Task]:
-    """Return the open task that revives an ended one, unless it knows better where the load is."""
-    if not (task.state.is_final and state.all_have(Feature.EDITIONS)):
+    """Return the open task that has revived an ended one before the team had `KEPT_FACTS`, unless
+    it knows better where the load is."""
+    if task.revived_as or not (task.state.is_final and state.all_have(Feature.EDITIONS)):
         return []
     heirs = (one for one in state.open_tasks() if one.spec.labels.get(REVIVES) == task.id)
     return [one for one in heirs if one.cargo == task.cargo]

@@ -1,28 +1,41 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Revives a failed or cancelled task, with the successors that have failed because of it.
+"""Revives a failed or cancelled task, with all successors that fail because of it.
 
-An ended task stays as it is, because clients rely on that. Its work goes on in a new task with the
-label `revives`. A mission goes on where a takeover would. A `once` step or a command that has
-begun and is not done gets an unknown outcome, so a person decides whether it is repeated (I18).
+An ended task stays as it is for clients, which rely on that. Its work goes on in a new task with
+the label `revives`. That has all that the first knew, and waits for its next attempt as an
+interrupted task does. A `once` step or a command that has begun and has no outcome waits for a
+person, who decides whether it is repeated (I18).
 """
 
 from __future__ import annotations
 
+from typing import Any
+
 from msgspec.structs import replace
 
 from muster.core import refusals
+from muster.core.ledger.features import Feature
+from muster.core.ledger.heirs import UNDONE, end_late_steps, has_undoing_clean_up
+from muster.core.ledger.loads.history import newest_of
+from muster.core.ledger.loads.left_behind import Verdict, judge
+from muster.core.ledger.loads.releases import follow_release
 from muster.core.ledger.missions import next_attempt
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.requests import accept, reject, rule
-from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.ledger.state import Applied, Change, JobRecord, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import DROP, HANDLING
-from muster.core.missions import REVIVES
-from muster.core.types import Revive, Step, StepStatus, TaskId, TaskState
+from muster.core.ledger.task_section import renamed_task
+from muster.core.ledger.work import release
+from muster.core.missions import CLEANUP_OF, REVIVES
+from muster.core.stations import steps_of
+from muster.core.types import Revive, Step, StepStatus, TaskId, TaskSpec, TaskState
 
-UNDONE = (TaskState.FAILED, TaskState.CANCELLED)
+_OWN = """id request_id state submitted_at ended_at waits_since failures failed_on avoid robot rank
+awarded_at award_reason award_cost account auction_account backup found_empty done_too revived_as
+last_job late_steps""".split()  # noqa: SIM905
+"""The fields of a task that say nothing about its work. A revival keeps all others."""
 
 
 @rule.register(Revive)
@@ -31,27 +44,41 @@ def revive(request: Revive, state: LedgerState, at: float) -> Applied:
     if (task := state.tasks.get(request.task_id)) is None:
         reason = f'there is no task {request.task_id!r} in the ledger; submit an archived one anew'
         return reject(state, request.request_id, reason, code=refusals.NOT_FOUND)
-    heirs = {
-        x.spec.labels[REVIVES]: x.id for x in state.tasks.values() if REVIVES in x.spec.labels
-    }
+    heirs = _heirs(state)
     if reason := _reason_not_to(state, task, heirs):
         return reject(state, request.request_id, reason, task.id)
-    made = [_renew(state, task, request.request_id, heirs, at)]
-    revived = {task.id}
+    first, *others = _renew(state, task, request.request_id, heirs, at)
+    revived, takes_open = {task.id}, state.all_have(Feature.KEPT_FACTS)
     # A predecessor is always older than its successors.
     for one in sorted(state.tasks.values(), key=lambda one: task_number(one.id)):
-        has_followed = one.state is TaskState.FAILED and revived.intersection(
-            one.spec.predecessors
-        )
-        if has_followed and not _reason_not_to(state, one, heirs):
-            made.append(_renew(state, one, f'revive:{one.id}', heirs, at))
-            revived.add(one.id)
-    first, *others = (
-        Change('task_submitted', x.id, data={'kind': x.spec.kind, 'request_id': x.request_id})
-        for x in made
-    )
+        is_doomed = takes_open and not one.state.is_final and one.progress is None
+        before = revived.intersection(one.spec.predecessors)
+        if not before or not (is_doomed or one.state is TaskState.FAILED):
+            continue
+        if _reason_not_to(state, replace(one, state=TaskState.FAILED), heirs):
+            continue
+        if is_doomed:
+            others.append(_fail_now(state, one, state.tasks[min(before)], at))
+        others += _renew(state, state.tasks[one.id], f'revive:{one.id}', heirs, at)
+        if one.is_interrupted:
+            state.move(state.tasks[heirs[one.id]], TaskState.PENDING, is_interrupted=True)
+        revived.add(one.id)
     accepted = accept(state, request.request_id, first.task_id, first)
     return replace(accepted, changes=(*accepted.changes, *others))
+
+
+def _heirs(state: LedgerState) -> dict[TaskId, TaskId]:
+    """Only the label records a revival from before the team had `KEPT_FACTS`."""
+    tasks = state.tasks.values()
+    labelled = {x.spec.labels[REVIVES]: x.id for x in tasks if REVIVES in x.spec.labels}
+    return labelled | {x.id: x.revived_as for x in tasks if x.revived_as}
+
+
+def _fail_now(state: LedgerState, task: Task, predecessor: Task, at: float) -> Change:
+    """End a successor whose failure is still on its way, as the leader would."""
+    reason = f'its predecessor {predecessor.id} is {predecessor.state.name}'
+    state.move(task, TaskState.FAILED, detail=reason, ended_at=at)
+    return Change('task_failed', task.id, task.attempt, task.robot, reason)
 
 
 def _reason_not_to(state: LedgerState, task: Task, heirs: dict[TaskId, TaskId]) -> str:
@@ -61,19 +88,24 @@ def _reason_not_to(state: LedgerState, task: Task, heirs: dict[TaskId, TaskId]) 
         return f'{task.id} goes on as {heirs[task.id]} already; revive that if it has ended'
     if task.hand_over or task.group or task.spec.starts_with:
         return f'{task.id} sets out with other tasks; submit them anew'
-    if _is_undone(state, task):
+    if has_undoing_clean_up(task) and next_attempt(task, None, state)[0].first_step > 0:
         return f'the clean-up of {task.id} may undo the steps that it has done; submit it anew'
     for before in task.spec.predecessors:
         if state.state_of(newest := _newest(before, heirs)) in UNDONE:
             return f'its predecessor {newest} was not done; revive that, which revives this too'
-    return ''
+    return _judge_loads(state, task).refusal if state.all_have(Feature.KEPT_FACTS) else ''
 
 
-def _is_undone(state: LedgerState, task: Task) -> bool:
-    """Whether a mission would skip steps, although its clean-up takes loads or runs machines."""
-    steps = task.spec.on_cancel if task.state is TaskState.CANCELLED else task.spec.on_failure
-    undoes = any(step.command or (step.kind in HANDLING and step.kind != DROP) for step in steps)
-    return undoes and next_attempt(task, None, state)[0].first_step > 0
+def _judge_loads(state: LedgerState, old: Task) -> Verdict:
+    work = _reopened(state, old)
+    spec, progress = next_attempt(work, work.amended, state)
+    aboard = list(_job_of(state, old).aboard.values())
+    return judge(state, old, replace(work, spec=spec, progress=progress), aboard)
+
+
+def _job_of(state: LedgerState, old: Task) -> JobRecord:
+    """A task has its record for as long as its robot may still work."""
+    return state.job_records.get(old.id) or old.last_job or JobRecord()
 
 
 def _newest(task_id: TaskId, heirs: dict[TaskId, TaskId]) -> TaskId:
@@ -85,25 +117,85 @@ def _newest(task_id: TaskId, heirs: dict[TaskId, TaskId]) -> TaskId:
 
 def _renew(
     state: LedgerState, old: Task, request_id: str, heirs: dict[TaskId, TaskId], at: float
-) -> Task:
-    before = (_newest(one, heirs) for one in old.spec.predecessors)
-    spec = replace(
-        old.spec,
-        steps=tuple(map(_reopened, old.spec.steps)),
-        predecessors=tuple(one for one in before if one in state.tasks),
-        deadline_s=old.spec.deadline_s if old.spec.deadline_s > at else 0.0,
-        labels={**old.spec.labels, REVIVES: old.id},
-    )
-    task = state.make_task(request_id, spec, at)
+) -> list[Change]:
+    """Make the new task. The first change is that of its submission."""
+    work, is_whole = _reopened(state, old), state.all_have(Feature.KEPT_FACTS)
+    is_cleaned_up = is_whole and has_undoing_clean_up(old)
+    clean_ups = [x.id for x in state.index.labelled(CLEANUP_OF, old.id) if is_cleaned_up]
+
+    def renewed(spec: TaskSpec) -> TaskSpec:
+        before = (_newest(one, heirs) for one in spec.predecessors)
+        return replace(
+            spec,
+            predecessors=tuple(one for one in (*before, *clean_ups) if one in state.tasks),
+            deadline_s=spec.deadline_s if spec.deadline_s > at else 0.0,
+            labels={**spec.labels, REVIVES: old.id},
+        )
+
+    task = state.make_task(request_id, renewed(work.spec), at)
     heirs[old.id] = task.id
-    if old.progress is None and old.cargo is None:
-        return task
-    spec, progress = next_attempt(replace(old, spec=task.spec), None, state)
-    kept = {'attempt': old.attempt, 'cargo': old.cargo, 'result': old.result}
-    return state.move(task, task.state, spec=spec, progress=progress, **kept)
+    made = Change(
+        'task_submitted', task.id, data={'kind': task.spec.kind, 'request_id': request_id}
+    )
+    if is_whole:
+        own: dict[str, Any] = {name: getattr(task, name) for name in (*_OWN, 'spec')}
+        amended = work.amended and renewed(work.amended)
+        heir = replace(work, **own, amended=amended, revives=old.id)
+        return [made, *_go_on(state, old, heir)]
+    if old.progress is not None or old.cargo is not None:  # As logs of release 0.7 have it.
+        spec, progress = next_attempt(replace(old, spec=task.spec), None, state)
+        kept = {'attempt': old.attempt, 'cargo': old.cargo, 'result': old.result}
+        state.move(task, task.state, spec=spec, progress=progress, **kept)
+    return [made]
 
 
-def _reopened(step: Step) -> Step:
+def _go_on(state: LedgerState, old: Task, heir: Task) -> list[Change]:
+    """Give the new task the loads and the finished visits of the old one."""
+    anew = _judge_loads(state, old).anew
+    if has_undoing_clean_up(old):  # The loads belong to that, and the mission begins again.
+        anew = frozenset(range(len(heir.spec.steps)))
+    release(state, heir, '')
+    heir = _without_loads(state, state.tasks[heir.id], anew)
+    job, steps = _job_of(state, old), steps_of(old.spec)
+    names = state.duty.sites.former_names if state.duty.sites is not None else {}
+    visits = tuple(
+        replace(x, wanted=names.get(x.wanted, x.wanted), station=names.get(x.station, x.station))
+        for x in job.visits
+        if x.is_over and x.step not in anew and steps[x.step].status != StepStatus.FAILED
+    )
+    if (visits or job.aboard) and (heir.progress is not None or heir.cargo is not None):
+        state.job_records[heir.id] = JobRecord(visits, aboard=job.aboard)
+    state.loads.pass_on((*newest_of(heir), *job.aboard.values()), old.id, heir.id)
+    state.annotate(old.id, revived_as=heir.id)
+    changes = end_late_steps(state, heir, old.late_steps or {})
+    for report in newest_of(heir).values():  # It may have been handed over since the task ended.
+        changes += follow_release(state, state.tasks[heir.id], report, is_late=False)
+    return changes
+
+
+def _without_loads(state: LedgerState, heir: Task, steps: frozenset[int]) -> Task:
+    """Have some steps take their loads as if they had never run."""
+    if not steps:
+        return heir
+    first = heir.spec.first_step
+    return state.move(
+        heir,
+        heir.state,
+        loads=tuple(one for one in heir.loads or () if one.step not in steps),
+        cargo=None if heir.cargo is None or heir.cargo.step in steps else heir.cargo,
+        progress=heir.progress and replace(heir.progress, step=first, action=None),
+    )
+
+
+def _reopened(state: LedgerState, old: Task) -> Task:
+    """Return a task with its failed step open again, and with today's names of places."""
+    work = replace(old, spec=replace(old.spec, steps=tuple(map(_reopened_step, old.spec.steps))))
+    if state.duty.sites is None or not state.all_have(Feature.KEPT_FACTS):
+        return work
+    return renamed_task(work, state.duty.sites.former_names)
+
+
+def _reopened_step(step: Step) -> Step:
     if step.status != StepStatus.FAILED or step.optional:
         return step
     return replace(step, status=StepStatus.STARTED if step.once or step.command else '')

@@ -692,6 +692,10 @@ class LedgerState:
         if is_job and not task.order and self.all_have(Feature.JOBS):
             self.changed_jobs[task.id] = None
 
+    def annotate(self, task_id: TaskId, **fields: Any) -> None:
+        """Change what only the ledger keeps of an ended task. Nothing follows from that."""
+        self.index.put(msgspec.structs.replace(self.tasks[task_id], **fields), False)
+
     def drop(self, task_ids: Collection[TaskId]) -> None:
         """Have tasks that are over leave only a number behind."""
         if not task_ids:

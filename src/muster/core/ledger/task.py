@@ -9,6 +9,7 @@ import zlib
 
 import msgspec
 
+from muster.core.ledger.jobs.table import JobRecord
 from muster.core.patches import revision_of
 from muster.core.types import (
     CARGO_MARK,
@@ -144,6 +145,13 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """What its robots have found at stations; see `muster.core.loads.FINDINGS`."""
     reached: dict[int, int] | msgspec.UnsetType = msgspec.UNSET
     """By earlier attempt: the step at which it has ended with a load."""
+    revives: TaskId | msgspec.UnsetType = msgspec.UNSET
+    """The ended task whose work it goes on with. Clients see the label of this name."""
+    revived_as: TaskId | msgspec.UnsetType = msgspec.UNSET
+    last_job: JobRecord | msgspec.UnsetType = msgspec.UNSET
+    """What a failed or cancelled task has done at stations, for its revival."""
+    late_steps: dict[int, TaskResult | None] | msgspec.UnsetType = msgspec.UNSET
+    """Likewise, the commands that have ended after it: each with its result, or None if unsent."""
 
     @property
     def revision(self) -> str:

@@ -65,19 +65,30 @@ from muster.core.types import TEAM, TaskSpec, TaskState
 def _rename(state: LedgerState, names: Names) -> None:
     """Ended tasks are history, and keep the names of their time."""
     for task in state.open_tasks():
-        spec, cargo = renamed_spec(task.spec, names), task.cargo
-        amended = task.amended and renamed_spec(task.amended, names)
-        if spec is not task.spec or amended is not task.amended:
-            cargo = cargo and replace(cargo, source=renamed_stop(cargo.source, names))
-            task = state.move(task, task.state, spec=spec, amended=amended, cargo=cargo)
-        progress = task.progress
-        if progress is not None and progress.action is not None:
-            progress = replace(progress, action=renamed_step(progress.action, names))
-        loads = task.loads and tuple(renamed_cargo(one, names) for one in task.loads)
-        findings = task.findings and tuple(renamed_cargo(one, names) for one in task.findings)
-        is_changed = (progress, loads, findings) != (task.progress, task.loads, task.findings)
-        if is_changed and state.all_have(Feature.SECTIONS):
-            state.move(task, task.state, progress=progress, loads=loads, findings=findings)
+        new = renamed_task(task, names)
+        if new.spec is not task.spec or new.amended is not task.amended:
+            task = state.move(
+                task, task.state, spec=new.spec, amended=new.amended, cargo=new.cargo
+            )
+        known = {name: getattr(new, name) for name in ('progress', 'loads', 'findings')}
+        if replace(task, **known) != task and state.all_have(Feature.SECTIONS):
+            state.move(task, task.state, **known)
+
+
+def renamed_task(task: Task, names: Names) -> Task:
+    """Return a task with new names of places in its work and in its reports."""
+    cargo, progress = task.cargo, task.progress
+    if progress is not None and progress.action is not None:
+        progress = replace(progress, action=renamed_step(progress.action, names))
+    return replace(
+        task,
+        spec=renamed_spec(task.spec, names),
+        amended=task.amended and renamed_spec(task.amended, names),
+        cargo=cargo and replace(cargo, source=renamed_stop(cargo.source, names)),
+        progress=progress,
+        loads=task.loads and tuple(renamed_cargo(one, names) for one in task.loads),
+        findings=task.findings and tuple(renamed_cargo(one, names) for one in task.findings),
+    )
 
 
 def _interrupt(state: LedgerState, backup: Backup) -> None:

@@ -163,7 +163,7 @@ class DeliveryChecker(Checker):
                     self._report(task.id, f'{task.id} is done, but {wrong}')
 
     def _revived_by(self, task: Task) -> _Seen:
-        return self._undone[task.spec.labels.get(REVIVES, '')]
+        return self._undone[task.revives or task.spec.labels.get(REVIVES, '')]
 
     def _faults(self, task: Task, index: int, goal: Pose2D, body: KinematicBody) -> Iterator[str]:
         parcels, seen, spec = self._parcels, self._tasks[task.id], task.spec

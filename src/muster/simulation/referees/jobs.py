@@ -44,7 +44,7 @@ class JobReferee(Judge):
             index = find_step(task.spec.steps, command.step) if task else None
             self._once -= {(command.task_id, index)}
         for task in ledger.open_tasks() if _is_revival(command) else ():
-            old = task.spec.labels.get(REVIVES, '')
+            old = task.revives or task.spec.labels.get(REVIVES, '')
             if old in self._begun and task.id not in self._begun:  # It is the same work.
                 self._begun[task.id] = -1, self._begun[old][1]
                 self._once |= {(task.id, index) for one, index in self._once if one == old}

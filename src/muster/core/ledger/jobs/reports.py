@@ -28,6 +28,7 @@ from muster.core.ledger import requests
 from muster.core.ledger.cargo import is_handed_over
 from muster.core.ledger.commands import ConfirmTask, ReviewStations
 from muster.core.ledger.features import Feature
+from muster.core.ledger.heirs import note_late_outcome
 from muster.core.ledger.jobs.steps import wait_for_outcome
 from muster.core.ledger.jobs.stock import attribute_change
 from muster.core.ledger.loads.counts import MOST_NAMES, follow_moves
@@ -207,6 +208,8 @@ def set_outcome(
     task, index = state.tasks.get(command.task_id), command.step - 1
     if task is not None and task.state.is_final and command.state == 'done':
         note_late_transfer(state, task, index)
+    if task is not None and task.state.is_final:
+        changes += note_late_outcome(state, task, station.command, command.state, values)
     if task is None or task.state.is_final or command.is_open or command.is_abandoned:
         return changes
     step, is_attended = (

@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterable
 from msgspec.structs import replace
 
 from muster.core.ledger.features import Feature
+from muster.core.ledger.heirs import keep_job
 from muster.core.ledger.jobs import lines, stock
 from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
 from muster.core.ledger.jobs.exclusion import (
@@ -101,6 +102,7 @@ def _follow_task(state: LedgerState, task: Task) -> list[Change]:
         )
     else:
         state.job_records.pop(task.id, None)
+        keep_job(state, task, job and replace(job, visits=visits))
     if (task.spec.on_cancel or task.spec.on_failure) and state.all_have(Feature.KEPT_CLAIMS):
         # The load that the clean-up is to fetch may have come to lie on a station.
         cleanups = (one.id for one in state.index.labelled(CLEANUP_OF, task.id))

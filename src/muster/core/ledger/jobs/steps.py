@@ -55,7 +55,8 @@ def wait_for_outcome(state: LedgerState, task: Task) -> Wait | None:
             continue
         for name, station in state.stations.items() if step.command else ():
             command = station.command
-            if command and command.task_id == task.id and command.state in ('pending', 'sent'):
+            is_own = command and command.task_id in (task.id, task.revives)
+            if command and is_own and command.state in ('pending', 'sent'):
                 return Wait(WaitKind.STATION, name, RUNNING)
         if step.command or task.state is TaskState.PENDING:
             return Wait(WaitKind.OUTCOME, detail=step_in_words(task.spec.steps, index))

@@ -7,8 +7,10 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
+from muster.core.ledger.heirs import pass_report_on
 from muster.core.ledger.jobs import stock
 from muster.core.ledger.loads.findings import note_finding
 from muster.core.ledger.loads.history import (
@@ -40,8 +42,11 @@ def note_cargo(state: LedgerState, command: NoteCargo) -> Applied:
         return Applied()
     if is_late := is_late_release(state, task, report):
         forget_searches(state, task, report)
+    is_passed_on = bool(task.revived_as) and is_news(task, report)
     result = stock.note_cargo(state, command)
     changes = follow_release(state, state.tasks[task.id], report, is_late)
+    if is_passed_on:
+        changes += pass_report_on(state, state.tasks[task.id], report)
     return Applied((*result.changes, *changes))
 
 

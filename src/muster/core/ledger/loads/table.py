@@ -199,6 +199,13 @@ class LoadTable:
             report = Cargo(name, '', 0, Stop(), event=LoadEvent.REPORTED, time=at, place=place)
             self.put(LoadRow(location, holder, replace(report, is_assumed=is_assumed)))
 
+    def pass_on(self, names: Iterable[str], task_id: TaskId, heir: TaskId) -> None:
+        """Make a task's loads those of another task. That is no move."""
+        for row in filter(None, map(self.rows.get, names)):
+            if row.task_id == task_id:
+                self.discard(row.name)
+                self._add(replace(row, task_id=heir))
+
     def remove(self, name: str) -> None:
         """Record that a load has left, and keep nothing of it."""
         self._moves.append((self.discard(name), None))
