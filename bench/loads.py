@@ -4,7 +4,8 @@
 """Plays small runs of drawn jobs with loads, and compares what was booked with the truth.
 
 A run has two or three jobs, up to three interruptions in quick succession, and perhaps a person
-who moves a load. It is played in virtual time, and depends only on its seed.
+who moves a load. In half of the runs, an operator also takes control of a robot, or cancels a task
+and revives it. A run is played in virtual time, and depends only on its seed.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ AT_STOP_M = 0.9
 """[m] from a place for loads at which a robot has arrived."""
 OF_INVARIANT = {'I21': 'hands_in_running_machine', 'I17': 'false_done', 'I24': 'table_wrong'}
 OF_INVARIANT['control'] = 'moved_while_taken'
-FIGURES = (*OF_INVARIANT.values(), 'overfilled', 'unfinished', 'other_violations')
+FIGURES = (*OF_INVARIANT.values(), 'pressed_twice', 'overfilled', 'unfinished', 'other_violations')
 
 
 @dataclass
@@ -163,6 +164,8 @@ def play(seed: int, traces: bool = False, has_orders: bool = True) -> Run:
         shop.simulation.note(traceback.format_exc())
     for text in shop.overfilled[:1]:
         run.failures['overfilled'] = text
+    for text in shop.pressed_twice[:1]:
+        run.failures['pressed_twice'] = text
     run.ends = [one.state.name for one in shop.simulation.ledger.tasks.values()]
     run.virtual_s, run.cpu_s = shop.agenda.now, time.process_time() - began
     if traces:

@@ -80,6 +80,9 @@ class Shop(VirtualTeam, Judge):
         self.crew, self.agenda = Crew(self._rehearsal, self._stage), self.simulation.agenda
         self.parcels = self.simulation.terrain.parcels
         self.overfilled: list[str] = []
+        self.pressed_twice: list[str] = []
+        self._pressed: set[tuple[str, str]] = set()
+        """Each machine with a load that a mission has had it work on."""
         self.refusals: list[str] = []
         self.unsent = 0
         """Orders that no leader has answered yet."""
@@ -154,6 +157,8 @@ class Shop(VirtualTeam, Judge):
         place = place_at(self.simulation, move.after)
         self.simulation.note(f'truth: {move.how} of {move.name} {move.robot} {place}')
         station = self._stage.team.stations.get(place)
+        if move.how == 'person':  # They may have put it back among the blanks.
+            self._pressed = {one for one in self._pressed if one[1] != move.name}
         if move.how == 'release' and station and len(self.lying_in(place)) > station.capacity:
             self.overfilled.append(f'{place} holds {", ".join(self.lying_in(place))}')
 
@@ -182,11 +187,22 @@ class Shop(VirtualTeam, Judge):
             self.ask('report_command', name, number, 'done')
         elif now - self._started.setdefault(number, now) >= CYCLE_S[name]:
             self._ended.add(number)
+            self._note_pressed(name, command)
             if command.name == 'dispense' and self.has_room(name):
                 self.bring_load(name)
                 self.report(name)
             elif command.name == 'ingest':
                 self._take_from_robots_at(name)
+
+    def _note_pressed(self, name: str, command: StationCommand) -> None:
+        """A warm-up is ordered whatever lies in the machine, so it does not count."""
+        steps = self.simulation.ledger.tasks[command.task_id].spec.steps
+        if command.name == 'cycle' and any(one.kind == 'drop' for one in steps):
+            parts = {(name, one) for one in self.lying_in(name)}
+            self.pressed_twice += (
+                f'{name} has worked on {x} again' for _, x in parts & self._pressed
+            )
+            self._pressed |= parts
 
     def _take_from_robots_at(self, place: str) -> None:
         for robot in ROBOTS:

@@ -206,6 +206,33 @@ def take_control(shop: Shop, robot: str, rng: random.Random) -> bool:
     return True
 
 
-ORDERS: dict[Trouble, int] = {take_control: 1}
+def revive(shop: Shop, robot: str, rng: random.Random) -> bool:
+    """Cancel a task by mistake. A second operator may revive it too, after it was relabelled."""
+    if not (task := _task_of(shop, robot)):
+        return False
+
+    def bring_back(times: int) -> None:
+        if not shop.leader or shop.crew.busy:
+            shop.agenda.after(REPEAT_S, partial(bring_back, times))
+            return
+        shop.ask('perform', 'revive', task_id=task)
+        if times == 1:
+            shop.pending -= 1
+            return
+        shop.agenda.after(2.0, relabel)
+        shop.agenda.after(rng.uniform(4, 40), partial(bring_back, 1))
+
+    def relabel() -> None:
+        for one in (x for x in shop.open_tasks if x.spec.labels):
+            shop.ask('amend', one.id, labels={'order': '4711'})
+
+    shop.ask('cancel', task)
+    shop.pending += 1
+    after_s = rng.choice((0.3, rng.uniform(1, 10), rng.uniform(10, 60)))
+    shop.agenda.after(after_s, partial(bring_back, rng.choice((1, 1, 2))))
+    return True
+
+
+ORDERS: dict[Trouble, int] = {take_control: 1, revive: 1}
 """They are drawn apart from the interruptions, and strike among them."""
 PEOPLE: dict[Trouble, int] = {move_load: 4, fill_slot: 2, take_from_hands: 1}

@@ -74,7 +74,7 @@ ROWS = (
             'Let a failed or cancelled task go on as a new one, with its successors.\n\n'
             'A mission keeps the steps that are done. A `once` step that has begun is repeated '
             'only if you say so with `muster confirm --outcome repeat`. If its clean-up may undo '
-            'those steps, by taking a load or running a machine, submit the mission anew.',
+            'those steps, or if a load that it needs was moved since, the request is refused.',
         ),
     ),
     _row(
