@@ -1102,7 +1102,7 @@ class Duty(_Sparse, frozen=True):
         for robot, orders in self.robot_orders.items():
             if orders.control is not None:
                 asked.setdefault(robot, orders.control)
-        return tuple(asked.values())
+        return tuple(sorted(asked.values(), key=lambda one: one.asked_at))
 
     def control_of(self, robot: RobotId) -> HelpRequest | None:
         """The record that a person has control of a robot, if anybody has."""
