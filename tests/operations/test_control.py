@@ -20,7 +20,7 @@ PLACES['out'] = {'x': -3, 'y': 0, 'kind': 'evacuation'}
 def hall(folder, squads=1):
     world = {'name': 'hall', 'bounds': [-5, -5, 15, 4], 'places': PLACES}
     world['lanes'] = [*zip('abcd', 'bcde', strict=True), ['out', 'a']]
-    starts = [0, 0, 0], [6, -4, 0], [9, -4, 0]
+    starts = [0, 0, 0], [6, -2.5, 0], [9, -2.5, 0]
     robots = [
         {'name': f'r{n}', 'start': at, 'squad': f's{n % squads}'} for n, at in enumerate(starts, 1)
     ]
