@@ -71,7 +71,8 @@ class JobReferee(Judge):
             self._once.add((task.id, index))
         attempt, last = self._begun.get(task.id, (start.attempt, -1))
         following = _next_on_body(steps, last + 1)
-        allowed = {last if start.repeat else following}
+        # After a person has had the robot between two steps, the next one has a `repeat` too.
+        allowed = {last, following} if start.repeat else {following}
         if attempt != start.attempt:
             # The earlier attempt may have got as far as the next step without beginning it.
             # An amendment may have removed the step at which it was.
