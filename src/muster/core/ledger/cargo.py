@@ -259,6 +259,9 @@ def _recent_of(task: Task, now: float) -> Iterator[Cargo]:
     if task.loads and (is_recent or now < task.loads[-1].time + REPEATED_S):
         newest = load_history.newest_of(task)
         yield from (x for x in task.loads if x is newest[x.name] or now < x.time + FRESH_S)
+    elif task.state is not TaskState.DONE:
+        # Its robot may have been silent for any time, and others would search for the load.
+        yield from (one for one in task.loads or () if one.event == LoadEvent.RELEASED)
     if is_recent and task.cargo is not None and task.state is not TaskState.DONE:
         yield task.cargo
 
