@@ -13,7 +13,7 @@ from muster.core.ledger.loads.history import newest_of
 from muster.core.ledger.loads.releases import follow_release, forget_searches, is_late_release
 from muster.core.ledger.missions import end_step, set_step_status
 from muster.core.ledger.state import Change, JobRecord, LedgerState
-from muster.core.ledger.task import Task
+from muster.core.ledger.task import LastJob, Task
 from muster.core.loads import DROP, HANDLING, TRANSFERS
 from muster.core.stations import StationCommand
 from muster.core.types import Cargo, StepStatus, TaskResult, TaskState
@@ -40,7 +40,7 @@ def keep_job(state: LedgerState, task: Task, job: JobRecord | None) -> None:
     if job is not None and task.state in UNDONE and state.all_have(Feature.KEPT_FACTS):
         done = tuple(one for one in job.visits if one.is_over)
         if done or job.aboard:
-            state.annotate(task.id, last_job=JobRecord(done, aboard=job.aboard))
+            state.annotate(task.id, last_job=LastJob(done, job.aboard))
 
 
 def pass_report_on(state: LedgerState, task: Task, report: Cargo) -> list[Change]:

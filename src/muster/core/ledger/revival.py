@@ -25,16 +25,19 @@ from muster.core.ledger.missions import next_attempt
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.state import Applied, Change, JobRecord, LedgerState
-from muster.core.ledger.task import Task
+from muster.core.ledger.task import LastJob, Task
 from muster.core.ledger.task_section import renamed_task
 from muster.core.ledger.work import release
 from muster.core.missions import CLEANUP_OF, REVIVES
 from muster.core.stations import steps_of
 from muster.core.types import Revive, Step, StepStatus, TaskId, TaskSpec, TaskState
 
-_OWN = """id request_id state submitted_at ended_at waits_since failures failed_on avoid robot rank
-awarded_at award_reason award_cost account auction_account backup found_empty done_too revived_as
-last_job late_steps""".split()  # noqa: SIM905
+_OWN = (
+    *('id', 'request_id', 'state', 'submitted_at', 'waits_since', 'awarded_at', 'ended_at'),
+    *('robot', 'rank', 'backup', 'award_reason', 'award_cost', 'account', 'auction_account'),
+    *('failures', 'failed_on', 'avoid', 'found_empty', 'done_too'),
+    *('revived_as', 'last_job', 'late_steps'),
+)
 """The fields of a task that say nothing about its work. A revival keeps all others."""
 
 
@@ -103,9 +106,9 @@ def _judge_loads(state: LedgerState, old: Task) -> Verdict:
     return judge(state, old, replace(work, spec=spec, progress=progress), aboard)
 
 
-def _job_of(state: LedgerState, old: Task) -> JobRecord:
+def _job_of(state: LedgerState, old: Task) -> JobRecord | LastJob:
     """A task has its record for as long as its robot may still work."""
-    return state.job_records.get(old.id) or old.last_job or JobRecord()
+    return state.job_records.get(old.id) or old.last_job or LastJob()
 
 
 def _newest(task_id: TaskId, heirs: dict[TaskId, TaskId]) -> TaskId:

@@ -9,8 +9,8 @@ import zlib
 
 import msgspec
 
-from muster.core.ledger.jobs.table import JobRecord
 from muster.core.patches import revision_of
+from muster.core.stations import Visit
 from muster.core.types import (
     CARGO_MARK,
     Cargo,
@@ -68,6 +68,13 @@ class HandOver(msgspec.Struct, frozen=True):
     """The missions of the loader, the vehicle and the unloader."""
     is_loaded: bool = False
     """Set on the vehicle's mission, once the loader may have put the parcel on it."""
+
+
+class LastJob(msgspec.Struct, frozen=True):
+    """What outlasts the `JobRecord` of a failed or cancelled task."""
+
+    visits: tuple[Visit, ...] = ()
+    aboard: dict[int, str] = {}
 
 
 class Task(msgspec.Struct, frozen=True, kw_only=True):
@@ -148,7 +155,7 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     revives: TaskId | msgspec.UnsetType = msgspec.UNSET
     """The ended task whose work it goes on with. Clients see the label of this name."""
     revived_as: TaskId | msgspec.UnsetType = msgspec.UNSET
-    last_job: JobRecord | msgspec.UnsetType = msgspec.UNSET
+    last_job: LastJob | msgspec.UnsetType = msgspec.UNSET
     """What a failed or cancelled task has done at stations, for its revival."""
     late_steps: dict[int, TaskResult | None] | msgspec.UnsetType = msgspec.UNSET
     """Likewise, the commands that have ended after it: each with its result, or None if unsent."""
