@@ -17,9 +17,10 @@ from pathlib import Path
 guide = Path('CONTRIBUTING.md').read_text().partition('### Add a request')[2].partition('###')[0]
 kind, row, rule = re.findall(r'```py\n(.*?)```', guide, re.S)
 union = '\nRequest: TypeAlias = ('
+flags = 'from muster.core.ledger.features import Feature\n'
 edits = {
     'muster.core.types': lambda text: text.replace(union, f'{kind}{union}OpenLanesAt |'),
-    'muster.core.operations.site': lambda text: text.replace('ROWS = (', f'ROWS = ({row},'),
+    'muster.core.operations.site': lambda text: text.replace('ROWS = (', f'{flags}ROWS = ({row},'),
     'muster.core.ledger.requests': lambda text: text + rule,
 }
 unedited = SourceFileLoader.get_code
