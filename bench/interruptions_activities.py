@@ -468,6 +468,7 @@ ACTIVITIES = (
 NO_ACTIVITY = {
     Row.STANDBY: 'the body has begun nothing, so there is nothing to interrupt',
     Row.TURN_BACK: 'it only ends other work, and the walk out of the zone follows',
+    Errand.DRIVEN: 'it is what take_control makes of any errand',
     Row.STEP_ASIDE: 'it is the pair of making_way and evacuate',
     **dict.fromkeys(('name', 'when', 'inputs', 'task'), 'the ledger applies it between two steps'),
     **dict.fromkeys(

@@ -157,16 +157,10 @@ def revive(plant: Plant) -> None:
 
 
 def take_control(plant: Plant) -> None:
-    """Wait until the robot has stopped for the operator, or has no work left, and let it go on."""
-
-    def is_asking() -> bool:
-        return plant.simulation.ledger.duty.help_for(ROBOT) is not None
-
+    """Keep the robot until it has heard of that for a while, and give it back."""
     request(plant, 'perform', 'take_control', robot=ROBOT)
-    plant.wait(lambda: is_asking() or not plant.open_tasks, PATIENCE_S)
-    if is_asking():
-        let_it_hear(plant)
-        request(plant, 'perform', 'help_retry', robot=ROBOT)
+    let_it_hear(plant)
+    request(plant, 'perform', 'help_retry', robot=ROBOT)
 
 
 def amend(plant: Plant) -> None:
