@@ -131,6 +131,10 @@ class Help:
         self._open(request, end.detail, report.pose, now)
         return True
 
+    def note_away(self, place: Pose2D) -> None:
+        """A retreat has taken the body from its work. Driving ends the body's own walk back."""
+        self._asked_at, self._was_driven = place, True
+
     def drive_ended(self, end: SkillEnded, now: float) -> None:
         """The body obeys no person any more, or has ended its walk back."""
         if self._is_returning and end.outcome is Outcome.SUCCEEDED:

@@ -205,6 +205,8 @@ class Performer:
         state = self.state
         mission = self._errands.mission
         has_parcel = mission is not None and bool(self._unloading.kept(running, mission.step))
+        if (away := state.displacement) is not None:
+            state.help.note_away(away.place)
         may_move = state.may_be_driven()
         is_over = mission is not None and mission.is_confirmed_at_end
         result = state.help.tick(running, state.report, may_move, has_parcel, now, is_over)
