@@ -30,6 +30,8 @@ GIVES_BACK = ('retry', 'skip', 'done', 'give_up')
 class _Taken:
     since: float
     pose: Pose2D
+    alone_at: float
+    """When it was last out of touch with a majority, as during a crossing."""
     is_bound: bool = False
     walked_m: float = 0.0
 
@@ -54,7 +56,8 @@ class ControlChecker(Checker):
             if request.action in GIVES_BACK:
                 self._taken.pop(name, None)
         elif name in self._bodies and name not in self._taken:
-            self._taken[name] = _Taken(self._run.agenda.now, self._bodies[name].pose)
+            now = self._run.agenda.now
+            self._taken[name] = _Taken(now, self._bodies[name].pose, now)
             self._run.agenda.after(LOOK_S, partial(self._look, name, self._taken[name]))
 
     def _look(self, name: RobotId, taken: _Taken) -> None:
@@ -68,7 +71,9 @@ class ControlChecker(Checker):
         metres, taken.pose = separation(taken.pose, body.pose), body.pose
         if not taken.is_bound:
             run.links.update()
-            taken.is_bound = min(run.links.linked_s(name), run.agenda.now - taken.since) > HEAR_S
+            now = run.agenda.now
+            taken.alone_at = taken.alone_at if run.links.is_linked(name) else now
+            taken.is_bound = min(run.links.linked_s(name), now - taken.alone_at) > HEAR_S
             return
         is_driven = body.work is not None and body.work.spec.kind == DRIVE
         velocity = body.legs.velocity
