@@ -46,6 +46,7 @@ RULES = (
     'task',
     'into',
     'transfer',
+    'may_stay',
 )
 """The fields of a step that `has_rules` looks for."""
 

@@ -12,8 +12,16 @@ from typing import Any, Literal
 import msgspec
 from msgspec.structs import replace
 
-from muster.core.loads import CARRY, DROP, PICK, is_needless_drop, named_load, picks_to_drop
-from muster.core.types import StationState, Step, Stop, TaskId, TaskSpec
+from muster.core.loads import (
+    CARRY,
+    DROP,
+    PICK,
+    TRANSFERS,
+    is_needless_drop,
+    named_load,
+    picks_to_drop,
+)
+from muster.core.types import RobotId, StationState, Step, Stop, TaskId, TaskSpec
 
 LINK = '_link'
 """The value of a station that names the link which serves its equipment."""
@@ -30,6 +38,14 @@ OUT_OF_SERVICE = ('faulty', 'unknown')
 Action = Literal['take', 'put', 'use']
 
 
+class Reach(msgspec.Struct, frozen=True):
+    """The floor around a station that must be free of robots while its machine runs."""
+
+    metres: float = OCCUPIED_M
+    machine: str = ''
+    """The name that all stations of one machine share, if it has several."""
+
+
 class StationConfig(msgspec.Struct, frozen=True, kw_only=True):
     """A station as the team file describes it. It has the name of its place."""
 
@@ -39,6 +55,8 @@ class StationConfig(msgspec.Struct, frozen=True, kw_only=True):
     """Equipment reports its state, which is unknown until then."""
     count: int = 0
     """The number of loads with which any other station begins."""
+    reach: Reach | msgspec.UnsetType = msgspec.UNSET
+    """The ledger has it only if the team controls its floor, and has `Feature.REACH`."""
 
 
 class StationCommand(msgspec.Struct, frozen=True, kw_only=True):
@@ -105,6 +123,9 @@ class Station(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """The robots that remain after work was interrupted here, or `ANYBODY`."""
     emptied_at: float = 0.0
     """[s] team time at which a report last lowered its count to 0, unless it has a sensor."""
+    in_reach: tuple[RobotId, ...] | None = None
+    """The robots that hold floor within its machine's reach. The traffic controller reports them
+    while a command waits for that or is open; None at other times, and until it has looked."""
 
     @property
     def count(self) -> int | None:
@@ -150,8 +171,9 @@ class StationStatus(msgspec.Struct, frozen=True, kw_only=True):
     valid_until: float = 0.0
     """[s] team time at which the state becomes unknown; 0: never."""
     may_start: bool = True
-    """False while the team is on hold or all robots are stopped. A link must then not repeat a
-    command either, because the machine may have missed the first copy."""
+    """False while the team is on hold, all robots are stopped, or a robot has got within reach of
+    an open command. A link must then not repeat a command either, because the machine may have
+    missed the first copy."""
 
 
 class Visit(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -191,6 +213,18 @@ def members_of(name: str, stations: Mapping[str, StationConfig]) -> list[str]:
     if name in stations:
         return [name]
     return [member for member, one in stations.items() if name and one.group == name]
+
+
+def reach_of(name: str, stations: Mapping[str, StationConfig]) -> dict[str, float]:
+    """Return how far [m] a station's machine reaches from each of its stations."""
+    own = stations[name].reach or Reach()
+    others = ((k, x.reach) for k, x in stations.items() if own.machine)
+    return {name: own.metres} | {k: x.metres for k, x in others if x and x.machine == own.machine}
+
+
+def may_stay(step: Step) -> bool:
+    """Return whether a step's command may run beside the mission's own robot."""
+    return step.may_stay or step.transfer in TRANSFERS or step.command in ('dispense', 'ingest')
 
 
 def steps_of(spec: TaskSpec) -> tuple[Step, ...]:

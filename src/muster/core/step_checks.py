@@ -153,6 +153,8 @@ def _combination_flaws(step: Step) -> Iterator[str]:
         yield f'transfer: {step.transfer[:32]!r}; use to_robot, from_robot, {FIRST_PICKED} or none'
     elif step.transfer and not step.command:
         yield f'transfer: only a {COMMAND} step has one; put it on that step'
+    if step.may_stay and not step.command:
+        yield f'may_stay: only a {COMMAND} step sends its robot away; put it on that step'
     if step.command and step.kind != COMMAND:
         yield f'command: only a step of the kind {COMMAND} has one; put such a step before this'
     if step.kind == COMMAND and bool(step.command) != bool(step.station):

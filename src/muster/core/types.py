@@ -292,6 +292,8 @@ class Step(_Sparse, frozen=True, kw_only=True):
     `first_picked` if a drop sets down only the load that the robot has held longest."""
     is_handed_over: bool = False
     """Set by the ledger on a pick whose receiver has taken the load from the hands."""
+    may_stay: bool = False
+    """Its command may run while the mission's robot is within the machine's reach."""
 
     def __hash__(self) -> int:
         """Steps are keys of caches, although `inputs` and `task` cannot be hashed."""

@@ -26,6 +26,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
 from muster.core.coordinator.machine import Coordinator
+from muster.core.coordinator.planning.machine_reach import fences_of, floor_entry
 from muster.core.coordinator.planning.team_queues import team_queues
 from muster.core.coordinator.progress_service import ALERTS, ProgressService
 from muster.core.coordinator.radio.own_crossing import OwnCrossing
@@ -45,7 +46,6 @@ from muster.core.floor.messages import (
 )
 from muster.core.floor.walker import Walker
 from muster.core.floor.work import Work
-from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import BASELINE
 from muster.core.queues import TeamQueues
 from muster.core.services.interface import NO_SERVICES, Services, Source
@@ -433,7 +433,7 @@ class FloorService:
         if top is None or controller is None:
             return
         if not top.is_under_way(PROPOSAL):
-            self._repeat_refused(top)
+            self._repeat_refused(top, controller)
         if top.is_under_way(PROPOSAL):
             self.due = min(self.due, now + 0.02)
             return
@@ -445,6 +445,7 @@ class FloorService:
                 self._clients.pop(robot, None)
             conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
             controller.is_loading = self.is_loading
+            controller.fences = fences_of(ledger, self._graph, config.roadmap.places)
             at = Instant(now, team_now, self._lag_s)
             reports = {robot: client.report for robot, client in self._clients.items()}
             self._radio.prepare(config, ledger, controller, reports, at)
@@ -470,15 +471,15 @@ class FloorService:
             for alert in self.progress.tick(config, ledger, at, of_radio, has_broker):
                 self._warn(alert)
             controller.note_stalls(monitor.stuck, monitor.deadlocked)
-            if holds:
+            if entry := floor_entry(holds, controller, ledger):
                 self._proposed = holds
-                top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)
+                top.propose(PROPOSAL, entry, concerns_followers=bool(entry.in_reach))
                 self.due = min(self.due, now + 0.02)
             else:
                 self._answer(controller, top, now)
         self.due = min(self.due, self._round_at)
 
-    def _repeat_refused(self, top: Replica) -> None:
+    def _repeat_refused(self, top: Replica, controller: TrafficController) -> None:
         """A leader that is handing over appends nothing. Its grants must wait all the same."""
         floor = top.ledger.floor
         self._proposed = {
@@ -489,8 +490,8 @@ class FloorService:
             and top.ledger.may_hold_floor(robot)
             and (robot not in floor or floor[robot].number < hold.number)
         }
-        if self._proposed:
-            top.propose(PROPOSAL, SetFloor(self._proposed), concerns_followers=False)
+        if self._proposed and (entry := floor_entry(self._proposed, controller, top.ledger)):
+            top.propose(PROPOSAL, entry, concerns_followers=bool(entry.in_reach))
 
     def _is_gone(self, robot: RobotId, top: Replica, controller: TrafficController) -> bool:
         walker, hold = controller.walkers[robot], top.ledger.floor.get(robot)

@@ -21,6 +21,7 @@ from muster.core.floor.config import REFILL_M, SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.coverage import Coverage
 from muster.core.floor.doorways import end_outside_doorways
 from muster.core.floor.evacuation import Refuges
+from muster.core.floor.fences import Fence
 from muster.core.floor.geometry import Shape, is_within
 from muster.core.floor.graph import FloorGraph, meets
 from muster.core.floor.messages import FloorGrant, FloorReport, FloorRequest, Hold, Strip
@@ -83,6 +84,8 @@ class TrafficController:
     ) -> None:
         self.is_loading = False
         """The kernels are still being loaded, so no routes are planned."""
+        self.fences: Sequence[Fence] = ()
+        """The leader sets them before each round."""
         self._graph, self._vehicles = graph, vehicles
         self._work = work = work or Work()
         self._first_poses = FirstPoses(graph, starts or {})
@@ -209,6 +212,8 @@ class TrafficController:
             self._table.set_slack(self._slack.metres)
         suspended = self.coverage.suspended(self.walkers.values(), now)
         self._reservations.begin_round(now, self.coverage.crossings, suspended)
+        self._reservations.close(self.fences, _is_leaving)
+        self.dispatcher.heed_fences(self.fences)
         for walker in sorted(self.walkers.values(), key=lambda one: one.state.checks_at):
             if not walker.is_silent:
                 self._choose_who_steers(walker, now)
@@ -235,6 +240,11 @@ class TrafficController:
         outdated = {x.name: x.hold for x in self._outdated(recorded, changed)} if changed else {}
         return changed | outdated | gone
 
+    def in_reach(self) -> dict[str, tuple[RobotId, ...]]:
+        """By station, the robots inside its fence, with all grants so far."""
+        within = self._reservations.within
+        return {x.station: tuple(sorted(one.name for one in within(x))) for x in self.fences}
+
     def grant(self, robot: RobotId, life: int, heard_at: float, is_fresh: bool) -> FloorGrant:
         """The answer to a robot, whose newest grant must be committed.
 
@@ -247,6 +257,7 @@ class TrafficController:
         onward = plan[held].b - plan[held].a if held < len(plan) else None
         makes_room = walker.makes_room and walker.can_make_room
         refusal = self.coverage.refusals.get(robot)
+        at_fence = next((x.wait for x in walker.fences if x.name == walker.waits_for), None)
         return FloorGrant(
             life,
             heard_at,
@@ -268,7 +279,7 @@ class TrafficController:
             contender=walker.contender(self.walkers.values(), self._graph.config.spacing_m),
             is_followed=self._is_followed(walker),
             lift_exit=next(iter(walker.granted_aside), None) if is_fresh else None,
-            refusal=Wait(WaitKind.RADIO, *refusal) if refusal else None,
+            refusal=Wait(WaitKind.RADIO, *refusal) if refusal else at_fence,
         )
 
     def route_of(self, robot: RobotId) -> list[complex]:
@@ -401,6 +412,7 @@ class TrafficController:
             if met is None and (
                 rules.is_near(walker.request, walker.path, WIDE_M)
                 or self.coverage.is_on_path(walker)
+                or walker.fences_met
                 or self._is_delayed(walker, walker.path)
             ):
                 met = walker
@@ -566,6 +578,11 @@ class TrafficController:
         if walker.waits_for:
             self.dispatcher.clear_way(walker, geometry.prefix(path, lengths_m[0]))
             walker.state.schedule(walker.state.plans_at + 2 * OWN_GRANT_S)
+
+
+def _is_leaving(walker: Walker) -> bool:
+    """Whether a robot inside a fence can be expected to get out of it soon."""
+    return not (walker.is_silent or walker.is_stuck or walker.request.is_working)
 
 
 def _has_other_floor(walker: Walker, hold: Hold) -> bool:

@@ -308,6 +308,12 @@ class FloorGraph:
             if meets(self.spots[self._tails[arc]], self.spots[self._heads[arc]], obstacle, reach_m)
         ]
 
+    def arcs_into(self, circle: Circle) -> list[int]:
+        """The numbers of the arcs that lead into a circle, or nearer to its centre."""
+        spots, tails, heads = self.spots, self._tails, self._heads
+        near = self.arcs_near(np.array(circle[:1]), np.array(circle[1:])).tolist()
+        return [arc for arc in near if enters((spots[tails[arc]], spots[heads[arc]]), circle)]
+
     def enters_dead_spot(self, line: Sequence[complex], spot: Circle) -> bool:
         """Return whether a walk leads into a dead spot. None reaches through a wall or a rack."""
         return any(

@@ -21,6 +21,7 @@ from dataclasses import dataclass, field
 from muster.core.floor import geometry
 from muster.core.floor.carrying.pair import Pair
 from muster.core.floor.config import TRACK_M
+from muster.core.floor.fences import Fence
 from muster.core.floor.messages import UNKNOWN_LEVEL, Doubt, FloorRequest, Footprint, Hold, Strip
 from muster.core.types import RobotId
 
@@ -67,6 +68,8 @@ class Holder:
     """It may walk on its floor although it is silent."""
     may_resume: bool = False
     """It has lost its radio, and the team still expects it to go on where it stands."""
+    fences: tuple[Fence, ...] = ()
+    """Those that it may not enter."""
 
     @property
     def kept(self) -> tuple[Strip, ...]:

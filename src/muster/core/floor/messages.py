@@ -374,7 +374,7 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     ends_crossing: float | None = None
     """`Crossing.since` of a record that the robot is to give up."""
     refusal: Wait | None = None
-    """Why it may not enter an area without radio."""
+    """Why it may not enter an area without radio, or the reach of a machine."""
     is_new_leader: bool = False
     """The leader has only just been elected, which would explain a robot's lack of answers."""
     stops: Stops | None = None

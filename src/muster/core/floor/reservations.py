@@ -10,6 +10,7 @@
    no grant until it has acknowledged the last, so its report accounts for every grant before it.
 4. If a robot turns out to be elsewhere, larger or less certain, the floor around it is recalled.
 5. A silent robot that may retreat, or is crossing, may be anywhere on its floor and on the move.
+6. No grant leads into the fence around a machine that runs.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ from msgspec.structs import replace
 from muster.core.floor import conflicts, geometry
 from muster.core.floor.carrying.pair import SPARE_M, Pair
 from muster.core.floor.config import SILENT_S, TRACK_M
+from muster.core.floor.fences import Fence
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.holder import Holder
 from muster.core.floor.messages import Doubt, FloorRequest, Footprint, Hold, Strip
@@ -74,6 +76,7 @@ class Claim:
 
     def _blocker(self, line: list[complex], room_m: float, escapes: bool) -> str:
         name = self._reservations.blocker(self._holder, line, room_m, escapes)
+        name = name or _fence_on(self._holder, line, room_m, escapes)
         return name or self._reservations.dead_spot_on(self._holder, line)
 
 
@@ -146,6 +149,17 @@ class Reservations(Generic[H]):
                 if any(geometry.to_line(spot[0], x) < spot[1] for x in lines):
                     return other.name
         return ''
+
+    def close(self, fences: Sequence[Fence], is_leaving: Callable[[H], bool]) -> None:
+        """Decide which of some fences each robot may not enter."""
+        inside = {one: self.within(one) for one in fences}
+        closed = [x for x in fences if x.is_running or all(map(is_leaving, inside[x]))]
+        for one in self.holders.values():
+            one.fences = tuple(x for x in closed if x.is_running or one not in inside[x])
+
+    def within(self, fence: Fence) -> list[H]:
+        """The robots that may be inside a fence, or have been granted floor there."""
+        return [x for x in self.holders.values() if x.may_be_anywhere or fence.covers(x.shapes)]
 
     def admit(self, holder: H, hold: Hold, is_recorded: bool) -> None:
         """Add a robot that has not been heard."""
@@ -307,6 +321,17 @@ def kept_apart(holder: Holder, among: Iterable[H]) -> Iterator[H]:
             continue
         if not (other.is_silent and conflicts.is_left_to_senses(holder, other)):
             yield other
+
+
+def _fence_on(holder: Holder, line: list[complex], room_m: float, may_escape: bool) -> str:
+    """The name of a fence that a robot or its load would pass on a strip; empty for none."""
+    for fence in holder.fences:
+        wide_m = room_m + holder.margin_m + holder.extra_m
+        load = holder.pair.load_floor(holder, line, room_m) if holder.pair else []
+        is_leaving = may_escape and fence.covers(holder.shapes)
+        if fence.is_entered(line, wide_m) if is_leaving else fence.covers([(line, wide_m), *load]):
+            return fence.name
+    return ''
 
 
 def _join(pair: Pair) -> tuple[Holder, Holder]:

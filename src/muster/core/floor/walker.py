@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
 from muster.core.floor.config import TRACK_M
+from muster.core.floor.fences import Fence
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.holder import Holder
 from muster.core.floor.messages import Evacuee, FloorReport, Intent
@@ -54,6 +55,8 @@ class Walker(Holder):
     """The state in which its next step was last found blocked."""
     matched: tuple[object, ...] = ()
     """The state in which its record in the ledger was last found to be right."""
+    fences_met: tuple[Fence, ...] = ()
+    """Those of its fences that its path or a plan has led into, so that its routes avoid them."""
 
     @property
     def is_on_track(self) -> bool:
@@ -77,6 +80,11 @@ class Walker(Holder):
     def rank(self) -> Rank:
         """Its place in the queue for its goals."""
         return rank(self.urgency, self.trip.since, len(self.overtaken_by))
+
+    @property
+    def fence_room_m(self) -> float:
+        """By which its routes stay outside a fence, with something to spare for rounding."""
+        return self.room_m + self.margin_m + 0.02
 
     @property
     def stays_long(self) -> bool:

@@ -346,6 +346,8 @@ class SetFloor(msgspec.Struct, frozen=True, tag='floor'):
     """Some robots may be on this floor, and on no other."""
 
     holds: dict[RobotId, Hold]
+    in_reach: dict[str, tuple[RobotId, ...]] | msgspec.UnsetType = msgspec.UNSET
+    """The changes of `Station.in_reach`, with these grants included."""
 
 
 class SetVehicle(msgspec.Struct, frozen=True, tag='vehicle'):

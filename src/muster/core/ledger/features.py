@@ -99,6 +99,8 @@ class Feature(enum.IntFlag):
     LOAD_MOVES = enum.auto()
     """Stations count the moves in the table of loads, and tasks claim where that has their loads.
     Also `Task.findings`, `Cargo.is_kept` and `Station.occupants`."""
+    REACH = enum.auto()
+    """`StationConfig.reach`, `SetFloor.in_reach` and `Step.may_stay`."""
 
 
 _ALL = sum(Feature)

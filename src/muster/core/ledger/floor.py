@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from muster.core.floor.messages import UNKNOWN_LEVEL, Hold, Strip
 from muster.core.ledger.commands import ClearFloor, SetFloor, SetRadio, SetVehicle
 from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.reach import note_reach
 from muster.core.ledger.loads.holders import follow_vehicle, note_unloaded
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.section import (
@@ -39,6 +40,7 @@ def set_floor(state: LedgerState, command: SetFloor) -> Applied:
             state.floor[robot] = hold
         elif robot in state.floor and state.floor[robot].is_cleared:
             del state.floor[robot]
+    note_reach(state, command.in_reach or {})
     return Applied()
 
 

@@ -15,7 +15,7 @@ from itertools import groupby
 import numpy as np
 from msgspec.structs import replace
 
-from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE
+from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE, STANDING_CLEAR
 from muster.core.floor import geometry
 from muster.core.site.renames import renamed_blocker, renamed_lane
 from muster.core.site.rules import RouteConditions
@@ -88,6 +88,8 @@ class InheritedPlace:
 
     def begin(self, attempt: tuple[TaskId, int], spec: TaskSpec, world: World) -> None:
         """Take a new step or attempt."""
+        if STANDING_CLEAR in spec.labels and attempt == self._attempt:
+            return
         if AFTER_DRIVING in spec.labels and not spec.stops[-1].place:
             self._place = self._before_driving
         elif spec.stops or attempt != self._attempt or spec.kind == DRIVE:

@@ -16,6 +16,7 @@ from muster.core.alerts import Condition
 from muster.core.coordinator.execution.evacuation import NONE_MARKED
 from muster.core.coordinator.radio.crossings import TOO_FEW
 from muster.core.coordinator.radio.service import spot_name
+from muster.core.floor.fences import KEPT_CLEAR, Fence
 from muster.core.floor.messages import Immobility, Obstruction
 from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE
 from muster.core.ledger.jobs.exclusion import OCCUPIED
@@ -131,6 +132,8 @@ class Causes:
             case WaitKind.OTHER:  # It names a failed errand, or a load in stopped hands.
                 keeps_load = truth.held(robot, Fact.STOPPED) and truth.held(robot, Fact.LOADED)
                 return only_if(keeps_load or truth.has_failed_errand.get(robot), robot)
+            case WaitKind.STATION if wait.detail == KEPT_CLEAR:
+                return self._of_machine(by)
             case kind if kind in OF_ITS_TASK:
                 return {one for task in own for one in self.of_task(task, wait)}
         return self.of_team(wait)
@@ -141,6 +144,8 @@ class Causes:
         if wait.kind is WaitKind.ROUTE:
             areas = self.rules(' '.join(truth.subjects(Fact.KEEP_OUT)))
             return areas | truth.subjects(Fact.CLOSED) | (truth.vehicles.keys() - {vehicle})
+        for name in (x for x in truth.ledger.stations if wait.blocked_by == Fence(x).name):
+            return self._of_machine(name)
         if wait.kind is not WaitKind.FLOOR or wait.blocked_by not in truth.tracks.keys() - {
             vehicle
         }:
@@ -182,6 +187,8 @@ class Causes:
                 return crew.union(*(truth.crew_of(truth.tasks[x]) for x in mates)) & {by}
             case WaitKind.JOINT_AWARD | WaitKind.MEETING_PLACE:
                 return mates & {by}
+            case WaitKind.STATION if wait.detail == KEPT_CLEAR:
+                return self._of_machine(by)
             case WaitKind.STATION:
                 return self._of_station(task, wait)
             case WaitKind.LOAD:
@@ -259,7 +266,8 @@ class Causes:
                 for key, job in ledger.job_records.items()
             }
             if wait.detail == OCCUPIED:
-                found |= only_if(station.occupants, name, *station.occupants)
+                robots = station.in_reach or station.occupants
+                found |= only_if(robots, name, *robots)
             elif wait.detail not in (IN_USE, RUNNING):
                 is_short = min(station.available, station.room) < amounts.get(task.id, 1)
                 is_out = station.state in OUT_OF_SERVICE or wait.detail == NOT_THERE
@@ -269,6 +277,13 @@ class Causes:
             if wait.detail == IN_USE:
                 found |= {key for key, amount in amounts.items() if amount} - {task.id}
         return found
+
+    def _of_machine(self, name: str) -> set[str]:
+        """The command for which a machine's reach is kept clear, or the robots that it awaits."""
+        station = self._truth.ledger.stations.get(name)
+        if station is None or (command := station.open_command) is None:
+            return only_if(station and station.in_reach, name, *(station and station.in_reach or ()))
+        return {name, command.task_id} | only_if(command.state == 'sent', TIME)
 
     def _no_crossing(self, robot: RobotId, wait: Wait) -> set[str]:
         """The absent members, or the shared load, for which a robot may not enter a mark."""

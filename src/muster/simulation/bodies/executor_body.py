@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE, CoordinatorConfig
+from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE, STANDING_CLEAR, CoordinatorConfig
 from muster.core.coordinator.base.effects import (
     ClearZone,
     GrantFloor,
@@ -445,7 +445,7 @@ class ExecutorBody(SimulatedBody):
             self.tell(SkillEnded(*token, Outcome.ROBOT_FAILED, 'refused'))
             return
         self.work, self.last, is_driven = start, IDLE, start.spec.kind == DRIVE
-        is_returning = AFTER_DRIVING in start.spec.labels
+        is_returning = not start.spec.labels.keys().isdisjoint((AFTER_DRIVING, STANDING_CLEAR))
         self.watch.begin()
         try:
             controller.begin(*token, start.spec if is_driven else self._prepare(start))

@@ -6,12 +6,12 @@
 1. A step without a stop begins where the step before it ended, or at that step's last stop.
 2. Work on the spot goes on where it began, unless its own skill walks away.
 
-Both hold after a person has driven the body.
+Both hold after a person has driven the body, and after it has stood clear of a machine.
 """
 
 from __future__ import annotations
 
-from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE
+from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE, STANDING_CLEAR
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.types import Outcome, Pose2D, RobotId, TaskId, separation
 from muster.execution.skills import SkillStep
@@ -71,7 +71,7 @@ class PlaceChecker(Checker):
 
     def work_ended(self, body: KinematicBody, work: StartTask, last: SkillStep) -> None:
         spec, task_id = work.spec, work.task_id
-        if spec.kind == DRIVE or AFTER_DRIVING in spec.labels:
+        if spec.kind == DRIVE or AFTER_DRIVING in spec.labels or STANDING_CLEAR in spec.labels:
             return
         if spec.stops:
             self._ends[task_id] = spec.first_step, [body.pose, *poses_of(spec.stops[-1:], body)]

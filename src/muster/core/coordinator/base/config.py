@@ -58,6 +58,8 @@ SITE_FIELDS = (
 """The fields of a configuration that follow from the world file."""
 AFTER_DRIVING = 'muster.after_driving'
 """The label of the walk that takes a driven body back to its work."""
+STANDING_CLEAR = 'muster.standing_clear'
+"""The label of a mission's walk out of a machine's reach, and of its walk back."""
 DRIVE = 'muster.drive'
 """The kind of work by which a person drives a body. It is no task, and needs no skill."""
 

@@ -34,6 +34,7 @@ from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import DOCK
 from muster.core.ledger.task import Task
 from muster.core.site.local_rules import RADIO_MARGIN_M
+from muster.core.stations import may_stay
 from muster.core.types import Instant, Outcome, Pose2D, Step
 
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
@@ -61,7 +62,7 @@ class Errands:
         self.waiting = Waiting(config, replica, state, self.departure, self._open_errands)
         self.unloading = Unloading(config, ledger, state.claims, replica.incarnation)
         self.stations = StationWaits(config, ledger)
-        self._exit = StationExit(config, ledger, replica.incarnation)
+        self.exit = StationExit(config, ledger, replica.incarnation)
         self._way_ahead = WayAhead(config, replica.incarnation, ledger)
         self._config, self._ledger, self._alone = config, ledger, alone
         self._chosen: Task | None = None
@@ -99,6 +100,7 @@ class Errands:
                 self.state.charging.ended(running, outcome, detail, now)
             case Errand.WAY_OUT:
                 self.way.rest.walked(outcome, now)
+                self.exit.ended(running, outcome)
             case Errand.WAY_HOME:
                 self.state.way_home.ended(outcome, now)
             case Errand.EVACUATE:
@@ -115,7 +117,7 @@ class Errands:
             errands[Errand.SET_DOWN] = []
         if state.whereabouts.is_inside and self.way.should_step_out(None):
             errands[Errand.WAY_OUT] = []
-        if (goal := self._exit.goal(state.report.pose)) is not None:
+        if (goal := self.exit.goal(self.waiting.body)) is not None:
             errands[Errand.WAY_OUT] = [goal]
         if docks := state.charging.wanted_docks:
             errands[Errand.CHARGE] = docks
@@ -222,6 +224,8 @@ class Errands:
         mission, away = self.mission, self.state.displacement
         if away is None or mission is None or mission.is_body_busy or _step_of(mission).stops:
             return False
+        if _step_of(mission).command and not may_stay(_step_of(mission)):
+            return False  # Its place may be within the machine's reach.
         is_open = not mission.running.stopping_because
         return is_open and self._config.has_radio_at(away.place, RADIO_MARGIN_M)
 
@@ -273,13 +277,13 @@ class Errands:
         if self.way.should_step_out(None if self.unloading.is_busy else self._chosen):
             return True
         # The walk to a spot for its load leads away from the station too.
-        return not self.unloading.is_busy and self._exit.goal(self.state.report.pose) is not None
+        return not self.unloading.is_busy and self.exit.goal(self.waiting.body) is not None
 
     def leave_zone(self) -> Running | None:
         here, now = self.state.report.pose, self.now.work
         if self.way.should_step_out(None if self.unloading.is_busy else self._chosen):
             return self.way.step_out(here, now)
-        return self._exit.set_out(here, now)
+        return self.exit.set_out(self.waiting.body, now)
 
     def let_go(self) -> Running | None:
         """A stopped body moves no hands, so it is asked again after its release."""

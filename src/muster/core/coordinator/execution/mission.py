@@ -17,6 +17,7 @@ from muster.core.allocation.mission_profile import CONFIRMATION, skill_of
 from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.execution.standing.standing_clear import StandingClear
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.planning.meeting_spots import step_for_body
 from muster.core.coordinator.planning.needed_tools import tools_for
@@ -53,8 +54,8 @@ _AT_FIRST = {CONFIRM: Wait(WaitKind.CONFIRMATION), MEET: Wait(WaitKind.PARTNER)}
 class MissionRun:
     """One attempt at one mission. Its methods return the attempt's end when that has come."""
 
-    def __init__(self, running: Running, state: WorkState) -> None:
-        self.running = running
+    def __init__(self, running: Running, state: WorkState, clear: StandingClear) -> None:
+        self.running, self.clear = running, clear
         self.lost_load = ''
         """A load that an earlier step has picked, and that has slipped from the hands."""
         self._config, self._ledger = state.config, state.replica.ledger
@@ -69,6 +70,10 @@ class MissionRun:
         self._failures = 0
         self._worked_s, self._ticked_at = 0.0, 0.0
         self._has_timed_out = False
+        self._has_walked = False
+        """The body has had a walk of `clear` in place of the current step."""
+        self._is_called_back = False
+        """It has been told to end that walk, because the step may go ahead."""
         self._last_result: TaskResult | None = None
         self._unable = ''
         """Why this robot cannot do the steps that an amendment has added."""
@@ -81,6 +86,9 @@ class MissionRun:
         elapsed_s, self._ticked_at = now - self._ticked_at, now
         if not running.stopping_because and not self._follow_steps():
             return replace(self._end(Outcome.SUCCEEDED, ''), result=self._last_result)
+        if self.clear.is_walking:
+            self._watch_walk()
+            return None
         if self._is_body_busy:
             self._watch_timeout(elapsed_s)
             return None
@@ -88,10 +96,15 @@ class MissionRun:
             return self._end(Outcome.STOPPED, running.stopping_because)
         if running.is_suspended:
             return None
-        task, step = self._ledger.tasks[running.task_id], self._steps[self._index]
-        known = task.progress if is_same_step(self._progress(), task.progress) else None
-        if known is not None and known.is_cleared:
-            return self._begin(step, known.action)
+        step = self._steps[self._index]
+        if (known := self._clearance()) is not None:
+            has_ended = known.action is not None and known.action.status in StepStatus.FINAL
+            if not self._walk(self.clear.walk_back(self._steps[self._index + has_ended :])):
+                return self._begin(step, known.action)
+            return None
+        hold = self._ledger.duty.holds.get(running.task_id)
+        if hold and hold.step == self._index and self._walk(self.clear.walk_out(step, now)):
+            return None
         if step.kind in WAITS:
             self._waits_since = now if self._waits_since is None else self._waits_since
             if step.timeout_s and now - self._waits_since > step.timeout_s:
@@ -101,6 +114,41 @@ class MissionRun:
                 return self._end(Outcome.TASK_FAILED, detail, is_impossible=True)
         return None
 
+    def _clearance(self) -> Progress | None:
+        """Return the ledger's record of the current step, if that lets the robot go ahead."""
+        known = self._ledger.tasks[self.running.task_id].progress
+        is_cleared = known and known.is_cleared and is_same_step(self._progress(), known)
+        return known if is_cleared else None
+
+    def _walk(self, spec: TaskSpec | None) -> bool:
+        """Give the body a walk of `clear`, and return whether there is one."""
+        if spec is not None:
+            running, repeat = self.running, self._state.help.next_repeat()
+            spec = replace(spec, first_step=self._index, priority=running.spec.priority)
+            self._is_body_busy = self._has_walked = True
+            self._outbox.start(StartTask(running.task_id, running.attempt, spec, repeat))
+        return spec is not None
+
+    def _watch_walk(self) -> None:
+        running = self.running
+        is_needless = self.clear.leaving is not None and self._clearance() is not None
+        if is_needless and not (self._is_called_back or running.stopping_because):
+            self._is_called_back = True
+            self._outbox.stop(StopTask(running.task_id, running.attempt, 'its step may go on'))
+
+    def _goes_on_after_walk(self, event: SkillEnded) -> bool:
+        """A walk out that fails is tried again, and is no failure of the step."""
+        if self.running.stopping_because or event.outcome is Outcome.SUCCEEDED:
+            return event.outcome is Outcome.SUCCEEDED
+        if event.outcome is Outcome.STOPPED:
+            return self._is_called_back
+        has_failed = event.outcome is Outcome.TASK_FAILED or event.help_cause == STUCK
+        return has_failed and self.clear.leaving is not None
+
+    def _end_walk(self, outcome: Outcome) -> None:
+        self._is_body_busy = self._is_called_back = False
+        self.clear.ended(outcome)
+
     def _begin(self, step: Step, action: Step | None) -> SkillEnded | None:
         if action is not None and action.status in StepStatus.FINAL:
             return self._advance(f'{self._words()}: {action.status}')
@@ -109,7 +157,9 @@ class MissionRun:
         if self._unable:
             return self._end(Outcome.STOPPED, self._unable)
         self._action = None if any(one.kind == MEET for one in self._steps) else action
-        self.start_step(self._state.help.next_repeat() if self._failures else 0)
+        self.clear.forget_place()
+        is_repeated = self._failures or self._has_walked
+        self.start_step(self._state.help.next_repeat() if is_repeated else 0)
         return None
 
     def _follow_steps(self) -> bool:
@@ -156,7 +206,10 @@ class MissionRun:
         return self._is_body_busy
 
     def start_step(self, repeat: int = 0) -> None:
-        """Give the body the current step."""
+        """Give the body the current step. After a walk, the next tick decides what it gets."""
+        if self.clear.is_walking:
+            self._end_walk(Outcome.STOPPED)
+            return
         running, task = self.running, self._ledger.tasks[self.running.task_id]
         steps = list(task.spec.steps)
         steps[self._index] = self._action or steps[self._index]
@@ -177,10 +230,15 @@ class MissionRun:
 
     def progressed(self, event: SkillProgressed) -> None:
         """Show a step's progress as that of the whole."""
-        self._show(min(max(event.progress, 0.0), 1.0), event.activity)
+        if self.clear.is_walking:
+            self._show(0.0, 'walking back' if self.clear.is_returning else 'standing clear')
+        else:
+            self._show(min(max(event.progress, 0.0), 1.0), event.activity)
 
     def recovers_from(self, event: SkillEnded) -> bool:
         """Whether a step has failed, and its own rules say how the mission goes on."""
+        if self.clear.is_walking:
+            return self._goes_on_after_walk(event)
         step, event = self._current(), self._as_judged(event)
         has_failed = event.outcome is Outcome.TASK_FAILED or event.help_cause == STUCK
         if not has_failed or self.running.stopping_because or event.help_cause == ASKED:
@@ -210,6 +268,10 @@ class MissionRun:
 
     def step_ended(self, event: SkillEnded) -> SkillEnded | None:
         """The body has ended a step."""
+        if self.clear.is_walking:
+            goes_on = self._goes_on_after_walk(event)
+            self._end_walk(event.outcome)
+            return None if goes_on else replace(event, detail=f'{self._words()}: {event.detail}')
         self._is_body_busy, event = False, self._as_judged(event)
         result = event.result and event.result.of_step(self.step, self._current().name)
         if event.outcome is Outcome.SUCCEEDED:
@@ -233,7 +295,7 @@ class MissionRun:
         self._index += 1
         self.running.has_worked = False  # The ledger keeps the steps that are done.
         self._waits_since, self._action, self._failures = None, None, 0
-        self._last_result = result
+        self._last_result, self._has_walked = result, False
         self._note(result)
         return None
 

@@ -33,6 +33,7 @@ from muster.core.coordinator.execution.gate import Gate
 from muster.core.coordinator.execution.hand_rules import HandRules
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.mission import MissionRun
+from muster.core.coordinator.execution.standing.standing_clear import StandingClear
 from muster.core.coordinator.execution.work_state import LEAVES as LEAVES
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.leaderless.alone import Alone
@@ -335,7 +336,8 @@ class Performer:
         may_retreat = not self._config.radio.retreat_m or activities.may_retreat(self._errands)
         people_go_first = self._config.people is not None and self._errands.is_alarmed()
         self._way.permit(may_retreat, must_return, people_go_first)
-        hold = self._stations.standstill(self.state.report.pose)
+        is_clearing = mission is not None and mission.clear.is_walking
+        hold = None if is_clearing else self._stations.standstill(self.state.report.pose)
         if self.state.running is not None and self.waiting.is_blocked_by_teammate:
             self._way.note_blocked(self.state.running, work_now)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease, hold)
@@ -445,7 +447,8 @@ class Performer:
         spec, ledger = running.spec, self._replica.ledger
         if running.errand is None and not running.is_alone:
             if spec.steps:
-                self._errands.mission = MissionRun(running, self.state)
+                clear = StandingClear(self._errands.exit, lambda: self.waiting.body)
+                self._errands.mission = MissionRun(running, self.state, clear)
                 return
             spec = spec_for_attempt(ledger, ledger.tasks[running.task_id])
         self._outbox.start(StartTask(running.task_id, running.attempt, spec))

@@ -32,6 +32,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.shortlist import front_of
 from muster.core.ledger.safe_rules import FILE_ENTRIES
 from muster.core.ledger.task import Task
+from muster.core.stations import Reach
 from muster.core.types import RobotId
 
 PERIOD_S = 1.0
@@ -52,7 +53,10 @@ def file_digests(config: CoordinatorConfig) -> dict[str, int]:
     for kind, names in (('tool', config.tools), ('dock', docks), ('cost', config.costs)):
         entries |= {f'{kind} {name!r}': 0 for name in names}
     for name, station in config.stations.items():
-        entries[f'station {name!r}'] = zlib.crc32(msgspec.msgpack.encode(station))
+        # With the default reach, the digest equals that of releases which have none.
+        reach = msgspec.UNSET if station.reach == Reach() else station.reach
+        stated = msgspec.structs.replace(station, reach=reach)
+        entries[f'station {name!r}'] = zlib.crc32(msgspec.msgpack.encode(stated))
     return dict(sorted((entries | FILE_ENTRIES).items()))
 
 

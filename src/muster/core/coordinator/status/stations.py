@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from muster.core.alerts import Subject
@@ -17,8 +18,10 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.geometry import segments, to_segment
 from muster.core.floor.messages import Hold
 from muster.core.ledger.commands import NoteCargo, ReviewStations
+from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
 from muster.core.ledger.jobs.exclusion import OCCUPIED
+from muster.core.ledger.jobs.reach import intruders, unsent
 from muster.core.ledger.jobs.reports import has_expired, is_command_overdue
 from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.ledger import Ledger
@@ -35,6 +38,7 @@ from muster.core.stations import (
     OCCUPIED_M,
     OUT_OF_SERVICE,
     Station,
+    StationConfig,
     StationStatus,
     members_of,
 )
@@ -53,6 +57,7 @@ def station_statuses(ledger: Ledger, config: CoordinatorConfig) -> tuple[Station
     """Return all stations, in the order of the team file."""
     keeper, duty = config.stops, ledger.duty
     is_stopped = ledger.stations and keeper and keeper.is_team_stopped(duty.stops, config.vehicles)
+    is_held = is_stopped or duty.team_pause is Pause.HOLDING
     table = ClaimTable(ledger)
     waiting: Counter[str] = Counter()
     for _, wait, count in ledger.job_records.waits():
@@ -72,7 +77,7 @@ def station_statuses(ledger: Ledger, config: CoordinatorConfig) -> tuple[Station
             waiting=waiting[name] + waiting[one.config.group],
             command=one.command,
             valid_until=one.valid_until,
-            may_start=not is_stopped and duty.team_pause is not Pause.HOLDING,
+            may_start=not (is_held or intruders(ledger, name)),
         )
         for name, one in ledger.stations.items()
     )
@@ -82,7 +87,7 @@ def due_review(config: CoordinatorConfig, ledger: Ledger, at: float) -> ReviewSt
     """Return what the leader is to propose about stations at a team time."""
     if not (config.stations or ledger.stations):
         return None
-    if (configs := ledger.wanted_stations(config.stations)) != ledger.station_configs():
+    if (configs := ledger.wanted_stations(_described(config, ledger))) != ledger.station_configs():
         return ReviewStations(at, configs)
     if occupants := dict(_changed_occupants(config, ledger)):
         return ReviewStations(at, occupants=occupants)
@@ -94,6 +99,13 @@ def due_review(config: CoordinatorConfig, ledger: Ledger, at: float) -> ReviewSt
         if job.wait is not None and job.wait.kind is WaitKind.START_TIME
     )
     return ReviewStations(at) if is_due else None
+
+
+def _described(config: CoordinatorConfig, ledger: Ledger) -> Mapping[str, StationConfig]:
+    """Return the team file's stations, with their reach if the team can keep that clear."""
+    if config.floor is not None and ledger.all_have(Feature.REACH):
+        return config.stations
+    return {name: replace(one, reach=UNSET) for name, one in config.stations.items()}
 
 
 def _changed_occupants(
@@ -178,6 +190,7 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
         if text := _trouble(name, station, ledger, at):
             buttons = _command_remedies(name, station)
             yield Line(STATION_BLOCKED, text, buttons, subject=Subject('station', name))
+    yield from (_about_occupants(name, ledger) for name in unsent(ledger))
     for name, entry in ledger.schedules.items():
         if entry.failures > MOST_MISSES:
             text = f'the tasks of the standing order {name} keep failing; see `muster tasks`'
@@ -203,10 +216,11 @@ def _named_needs(ledger: Ledger, task_id: TaskId, wait: Wait) -> Iterator[str]:
 
 
 def _about_occupants(name: str, ledger: Ledger) -> Line:
-    robots = ledger.stations[name].occupants
+    station = ledger.stations[name]
+    robots = station.in_reach or tuple(filter(None, station.occupants))
     text = (
-        f'a command waits until {" and ".join(robots)} has left {name}, where its work was '
-        'interrupted; let it go on, or move it away and run `muster floor clear`'
+        f'a command waits until {" and ".join(robots) or "every robot"} has left the reach of '
+        f'{name}; let it go on, or move it away and run `muster floor clear`'
     )
     remedies = (Remedy(f'I have moved {x} away', 'clear_floor', {'robot': x}) for x in robots)
     return Line(STATION_BLOCKED, text, tuple(remedies), subject=Subject('station', name))

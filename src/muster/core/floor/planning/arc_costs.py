@@ -87,15 +87,17 @@ class ArcCosts:
         zone: str,
         follower: FloorRequest | None = None,
         obstacles: tuple[complex, ...] = (),
+        fenced: tuple[Circle, ...] = (),
     ) -> Costs:
         """For a pair, each arc costs what it does for the robot that is worse off on it."""
         costs = []
         for one in (request, follower or request):
             speed = request.speed if one.rules or self._graph.has_speed_limits else 1.0
             costs.append(self._own(zone, speed, one.rules, self.rules(one)))
-        if costs[0] is costs[1] and not (obstacles or request.people):
+        if costs[0] is costs[1] and not (obstacles or request.people or fenced):
             return costs[0]
-        return self._combined(*costs, obstacles, request.people, request.people and request.speed)
+        people = request.people
+        return self._combined(*costs, obstacles, people, people and request.speed, fenced)
 
     def to(self, costs: Costs, targets: tuple[tuple[int, float], ...]) -> Floats:
         """The metres from every spot to the nearest of some spots, each with a cost of its own.
@@ -135,11 +137,13 @@ class ArcCosts:
         obstacles: tuple[complex, ...],
         people: Strip | None,
         speed: float,
+        fenced: tuple[Circle, ...],
     ) -> Costs:
         metres = np.maximum(one.metres, other.metres)
         if people is not None:
             self.people.add_to(metres, people, speed)
         metres[[arc for at in obstacles for arc in self._graph.arcs_meeting(at)]] = np.inf
+        metres[[arc for one in fenced for arc in self._graph.arcs_into(one)]] = np.inf
         self._work.add(self._graph.distances_us / 8)
         return Costs(metres)
 

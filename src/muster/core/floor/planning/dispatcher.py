@@ -23,6 +23,7 @@ from dataclasses import replace
 import numpy as np
 
 from muster.core.floor.config import TRACK_M
+from muster.core.floor.fences import Fence
 from muster.core.floor.geometry import Floats, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, FloorGraph
 from muster.core.floor.kernels.arrays import MOST_STAGES
@@ -98,6 +99,30 @@ class Dispatcher:
                 self.drop_plan(walker)
         if has_new_routes:
             self.note_new_routes()
+
+    def heed_fences(self, fences: Sequence[Fence]) -> None:
+        """Plan those robots again whose way a fence closes or has closed. The others keep their
+        costs, so a machine that is off their routes causes no search."""
+        if not (fences or self._planner.fences):
+            return
+        self._planner.fences = fences
+        for walker in self._walkers.values():
+            plan, before = self._table.plans[walker.name], walker.fences_met
+            ahead = [(x.a, x.b) for x in plan if not x.is_held] if walker.fences else []
+            room_m = walker.fence_room_m
+            barring = [x for x in walker.fences if any(x.is_entered(y, room_m) for y in ahead)]
+            walker.fences_met = tuple(
+                one
+                for one in walker.fences
+                if one in before or one in barring or one.is_entered(walker.path, room_m)
+            )
+            if barring or (walker.fences_met != before and not self.serves_goals(walker)):
+                self.drop_plan(walker)
+            if walker.fences_met != before:
+                walker.state.schedule_check()
+                self.note_new_routes(walker)
+            if any(x.name == walker.waits_for and x not in walker.fences for x in before):
+                walker.wait_for('')
 
     def note_new_routes(self, *walkers: Walker) -> None:
         """Floor has become free, so look at the plans of these robots or of all very soon."""
@@ -241,7 +266,7 @@ class Dispatcher:
         if walker.pair is not None and planner.must_swap(walker.pair):
             walker.pair.note_route(is_found=False)
             return
-        rest = planner.rest_query(walker)
+        rest = planner.rest_query(walker, is_fenced=False)
         # An obstacle before a later goal may have gone by then, so only the first needs a route.
         goals = walker.goals[: 1 if rest.obstacles else MOST_STAGES]
         open_floor = [planner.to(goal, rest) for goal in goals]
@@ -255,7 +280,9 @@ class Dispatcher:
             self._restore_order(walker)
         if is_taken := bool(mate := self._mate_on_goal(walker)):
             walker.wait_for(mate)
-        query = None if is_taken or walker.request.waits else planner.query(walker)
+        if fence := self._fence_before_goal(walker):
+            walker.wait_for(fence)
+        query = None if is_taken or fence or walker.request.waits else planner.query(walker)
         if query is None:
             walker.trip.fails_since = math.inf
             self._wait(walker, open_floor[0], set(), is_close=is_taken)
@@ -271,6 +298,17 @@ class Dispatcher:
             walker.state.schedule(walker.state.plans_at + pause_s)
             self._wait(walker, open_floor[0], walker.state.keeps_clear, is_close=False)
             self._clear_lanes(walker, way)
+
+    def _fence_before_goal(self, walker: Walker) -> str:
+        """The name of the fence nearest to a robot's next goal, if fences leave it no route."""
+        if not walker.fences_met:
+            return ''
+        planner, goal = self._planner, walker.goals[0]
+        query = planner.rest_query(walker)
+        metres = planner.to(goal, query)[planner.first_spots(query.start, query)]
+        if query.start == goal or metres.min(initial=math.inf) < math.inf:
+            return ''
+        return min(walker.fences_met, key=lambda one: abs(one.circles[0][0] - goal)).name
 
     def _gives_way(self, walker: Walker) -> bool:
         """Lead a robot that has no route out of a circle of waiting robots, and return whether it
@@ -396,6 +434,8 @@ class Dispatcher:
         is_far = is_close and abs(plan[-1].b - goal) >= BESIDE_M
         walker.trip.is_beside = is_close and not is_far and plan[0].a == plan[-1].b
         is_due = state.waits_for_goals != walker.goals or self._now >= state.moves_up_at
+        last = [([plan[-1].b], walker.room_m)]
+        is_due = is_due or any(one.covers(last) for one in self._planner.fences)
         if not (is_due or is_far or end in avoided or self._graph.is_on_lane(end)):
             return
         state.moves_up_at = self._now + MOVE_UP_S

@@ -14,7 +14,8 @@ import numpy as np
 
 from muster.core.floor.carrying.pair import Pair
 from muster.core.floor.config import WIDE_M
-from muster.core.floor.geometry import Floats, segments
+from muster.core.floor.fences import Fence
+from muster.core.floor.geometry import Circle, Floats, enters, segments
 from muster.core.floor.graph import BARRED_M, NEVER_S, ON_LANE_S, FloorGraph
 from muster.core.floor.kernels.arrays import MOST_STAGES
 from muster.core.floor.moves import MOVE_M
@@ -47,6 +48,8 @@ class Planner:
     ) -> None:
         self.graph, self.table, self.walkers, self.work = graph, table, walkers, work
         self.now = -math.inf
+        self.fences: Sequence[Fence] = ()
+        """No robot waits within these, even if it may walk there."""
         self.costs = ArcCosts(graph, work)
         self.searches = Search(graph, work)
         rest_s = np.where(graph.rest_s < NEVER_S, ONWARD_SHARE * graph.rest_s, NEVER_S)
@@ -96,12 +99,11 @@ class Planner:
         """See `Search.run`."""
         return self.searches.run(self.table, query, share)
 
-    def rest_query(self, walker: Walker, kept: int = 0) -> Query:
+    def rest_query(self, walker: Walker, kept: int = 0, is_fenced: bool = True) -> Query:
         """The search for a spot to stay on, from the end of some steps or of the held ones."""
         graph, request = self.graph, walker.request
         last = self.table.plans[walker.name][(kept or self.table.held(walker.name)) - 1]
         obstacles = tuple(graph.line(request.obstacles)) if request.obstacles else ()
-        rules = self.costs.rules(request)
         self.work.add(QUERY_US)
         return Query(
             walker.name,
@@ -109,12 +111,12 @@ class Planner:
             self.start_time(last),
             (last.b - last.a) / abs(last.b - last.a) if last.a != last.b else 0,
             request.speed,
-            self.arc_costs(walker, request.zone, obstacles),
-            partial(self._links, walker),
+            self.arc_costs(walker, request.zone, obstacles, is_fenced),
+            partial(self._links, walker, is_fenced=is_fenced),
             graph.rest_s,
             graph.to_rest_s,
             ON_LANE_S,
-            rules.forbidden(request.rules),
+            self.forbidden(walker),
             stay_s=request.stay_s + HANDOVER_S,
             obstacles=obstacles,
             room_m=walker.room_m,
@@ -122,8 +124,21 @@ class Planner:
             load_half_m=walker.pair.half_m if walker.pair else 0.0,
         )
 
+    def forbidden(self, walker: Walker) -> Ints:
+        """The spots on which a robot may not wait."""
+        spots = self.costs.rules(walker.request).forbidden(walker.request.rules)
+        if not (circles := _circles(self.fences, walker)):
+            return spots
+        at, radii_m = (np.array(one) for one in zip(*circles, strict=True))
+        return np.concatenate((spots, self.graph.spots_near(at, at, radii_m)))
+
     def _links(
-        self, walker: Walker, point: complex, is_start: bool, crowded: Container[complex] = ()
+        self,
+        walker: Walker,
+        point: complex,
+        is_start: bool,
+        crowded: Container[complex] = (),
+        is_fenced: bool = True,
     ) -> Sequence[int]:
         """The spots that a robot may join to a point, and its follower too. A crowded goal is also
         joined to spots further off, because the body beside it may bar all those nearby."""
@@ -131,6 +146,8 @@ class Planner:
         spots = rules.links(walker.request, point, is_start, is_far)
         order, at = 1 if is_start else -1, self.graph.spots
         spots = [x for x in spots if not self.costs.enters_dead_spot(*(point, at[x])[::order])]
+        for circle in _circles(walker.fences_met, walker) if is_fenced else ():
+            spots = [x for x in spots if not enters((point, at[x])[::order], circle)]
         if walker.pair is None or walker.pair.follower.request.rules == walker.request.rules:
             return spots
         behind = walker.pair.follower.request
@@ -149,10 +166,17 @@ class Planner:
         """When a plan can go on after one of its steps."""
         return max(self.table.ends(last), self.now) + (0.0 if last.is_held else last.stay_s or 0.0)
 
-    def arc_costs(self, walker: Walker, zone: str, obstacles: tuple[complex, ...] = ()) -> Costs:
+    def arc_costs(
+        self,
+        walker: Walker,
+        zone: str,
+        obstacles: tuple[complex, ...] = (),
+        is_fenced: bool = True,
+    ) -> Costs:
         """Those of a robot that may walk in a zone, or of the pair that it leads."""
         follower = walker.pair.follower.request if walker.pair else None
-        return self.costs.of(walker.request, zone, follower, obstacles)
+        fenced = _circles(walker.fences_met, walker) if is_fenced else ()
+        return self.costs.of(walker.request, zone, follower, obstacles, fenced)
 
     def query(self, walker: Walker) -> Query | None:
         """The search for a plan through as many of a robot's goals as others do not bar."""
@@ -266,6 +290,10 @@ class Planner:
         network, (tails, heads) = self.graph.network, self.graph.arc_ends
         a, b = network.points[tails[arcs]], network.points[heads[arcs]]
         return Way.along(a, b, query.room_m, network.clear_m[arcs // 2])
+
+
+def _circles(fences: Sequence[Fence], walker: Walker) -> tuple[Circle, ...]:
+    return tuple(circle for one in fences for circle in one.widened(walker.fence_room_m))
 
 
 def _nearest(steps: Sequence[Step], *points: complex) -> RobotId:

@@ -14,7 +14,8 @@ empty, it has fallen, or 60 s have passed without an emergency stop. The same go
 the load's destination. A stopped robot that keeps a task for this reason raises `robot_stuck`.
 
 A robot that has picked a load stays admitted to its source until it has walked off, so that it may
-put the load back. After interrupted work, no command begins until the robot has left the station.
+put the load back. `reach` keeps commands from robots that merely stand there. Until the team has
+that feature, a command waits only for the robots whose work at its station was interrupted.
 
 A robot does not retreat while its mission is at a command, because that would lead it back to the
 machine.
@@ -81,7 +82,9 @@ def follow_admissions(state: LedgerState, task: Task, job: JobRecord) -> tuple[s
         return job.admitted
     for name in job.admitted if task.state is not TaskState.DONE else ():
         # Only the floor's records show where the robots are.
-        if name in state.stations and state.floor and task.robot not in state.vehicles:
+        station = state.stations.get(name)
+        is_unwatched = station is not None and not station.config.reach
+        if is_unwatched and state.floor and task.robot not in state.vehicles:
             state.stations[name] = replace(state.stations[name], occupants=ANYBODY)
     return ()
 

@@ -28,6 +28,7 @@ from muster.core.ledger import requests
 from muster.core.ledger.cargo import is_handed_over
 from muster.core.ledger.commands import ConfirmTask, ReviewStations
 from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.reach import intruders
 from muster.core.ledger.jobs.steps import wait_for_outcome
 from muster.core.ledger.jobs.stock import attribute_change
 from muster.core.ledger.loads.counts import MOST_NAMES, follow_moves
@@ -174,6 +175,9 @@ def report_command(request: ReportCommand, state: LedgerState, at: float) -> App
         reason = f'{name} is {station.state}; report its state before you send the command'
     elif outcome == 'sent' and state.duty.team_pause is Pause.HOLDING:
         reason = 'the team is on hold; ask again when it has resumed'
+    elif outcome == 'sent' and (robots := intruders(state, name)):
+        who = ' and '.join(robots) or 'a robot'
+        reason = f'{who} may be within the reach of {name}; ask again when `may_start` is true'
     if reason:
         return reject(state, request.request_id, reason)
     number = (request.values or {}).get(SENT_AS)

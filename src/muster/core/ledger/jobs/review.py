@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable
 from msgspec.structs import replace
 
 from muster.core.ledger.features import Feature
-from muster.core.ledger.jobs import lines, stock
+from muster.core.ledger.jobs import lines, reach, stock
 from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
 from muster.core.ledger.jobs.exclusion import (
     OCCUPIED,
@@ -55,6 +55,7 @@ def with_jobs(state: LedgerState, result: Applied) -> Applied:
         is_whole, state.needs_job_review = state.needs_job_review, False
         if state.job_records or state.duty.holds or state.duty.occupied:
             changes += _Review(state, is_whole).run(changed)
+        reach.forget_reach(state)
         follow_moves(state)
     return replace(result, changes=(*result.changes, *changes)) if changes else result
 
@@ -202,10 +203,11 @@ class _Review:
 
     def _occupied(self) -> tuple[str, ...]:
         state = self._state
-        if not any(one.occupants for one in state.stations.values()):
+        if not any(one.occupants or one.config.reach for one in state.stations.values()):
             return ()
         waits = (wait for _, wait, _ in state.job_records.waits())
-        return tuple(sorted({one.blocked_by for one in waits if one.detail == OCCUPIED}))
+        names = {one.blocked_by for one in waits if one.detail == OCCUPIED}
+        return tuple(sorted(names.union(reach.unsent(state))))
 
     def _is_still_blocked(self, task_id: TaskId) -> bool:
         """Return whether the first station of a task is as empty or as faulty as it was, so that
@@ -315,6 +317,7 @@ class _Review:
             return None
         first = task.spec.first_step
         wait = wait_for_load(state, task) or wait_for_occupants(state, task, first, job.visits)
+        wait = wait or reach.wait_for_reach(state, task, first, job.visits)
         step = steps_of(task.spec)[first] if first else None
         if wait or not (step and step.command and state.all_have(Feature.LOAD_MOVES)):
             return wait
@@ -357,6 +360,8 @@ class _Review:
             if not isinstance(bound, Wait):
                 bound = wait_for_access(state, task, index, bound) or bound
             if not isinstance(bound, Wait):
+                if wait := reach.wait_for_reach(state, task, index, bound):
+                    return wait
                 self._begin(task, index, bound)
             elif step.optional and bound.detail != IN_USE:
                 detail = f'{bound.blocked_by} is {bound.detail}'

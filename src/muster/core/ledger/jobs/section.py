@@ -48,7 +48,8 @@ def _doubt_stations(state: LedgerState, backup: Backup) -> None:
     for name, station in state.stations.items():
         if command := station.open_command:
             station = replace(station, command=replace(command, state='unknown'))
-        state.stations[name] = replace(station, state='unknown', reason='the team was restored')
+        reason = 'the team was restored'
+        state.stations[name] = replace(station, state='unknown', reason=reason, in_reach=None)
     state.changed_jobs.update(dict.fromkeys(backup.saved.stopping))
 
 

@@ -151,6 +151,16 @@ class Courtesy:
                 continue
             self._step_aside(mover, other, off, way if mover.route else [], now)
             return
+        if not mover.route:
+            self._leave_machines(mover, now)
+
+    def _leave_machines(self, mover: Mover, now: float) -> None:
+        """Drive out of the reach of the machines whose commands wait for that."""
+        fences, me = self._controller.fences, self._controller.walkers[self._name]
+        if any(one.covers(me.shapes) for one in fences):
+            self._stands_since = now
+            off = [([at], radius_m) for one in fences for at, radius_m in one.circles]
+            self._planner.step_aside(mover, off, [])
 
     def _step_aside(
         self, mover: Mover, other: Walker, off: list[Shape], way: list[complex], now: float

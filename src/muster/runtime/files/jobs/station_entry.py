@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from pydantic import Field
 
-from muster.core.stations import StationConfig
+from muster.core.stations import Reach, StationConfig
 from muster.runtime.files.yaml_file import Strict
 
 
@@ -26,11 +26,21 @@ class StationEntry(Strict):
     `unknown` until then."""
     count: int = Field(default=0, ge=0)
     """The loads on it when the team first starts, unless it is `reported`."""
+    reach_m: float = Field(default=Reach().metres, gt=0, le=50)
+    """How far from the place its machine [reaches](docs/reference/stations.md#reach). No command
+    starts while a robot is that near."""
+    machine: str = Field(default='', pattern='^([a-z][a-z0-9_]{0,30})?$')
+    """Stations that give the same name belong to one machine, so a command at any of them keeps
+    robots from all."""
 
     def config(self) -> StationConfig:
         """Return the station as the core takes it."""
         return StationConfig(
-            capacity=self.capacity, group=self.group, is_reported=self.reported, count=self.count
+            capacity=self.capacity,
+            group=self.group,
+            is_reported=self.reported,
+            count=self.count,
+            reach=Reach(self.reach_m, self.machine),
         )
 
 

@@ -88,6 +88,9 @@ class StepRules(BaseModel):
     """For a command: whether the machine puts a load on the waiting robot, or takes one off it.
     The commands `dispense` and `ingest` do by default. For a drop, `first_picked` sets down only
     the load that the robot has held longest."""
+    may_stay: bool = False
+    """For a command: the mission's robot need not leave the machine's
+    [reach](docs/reference/stations.md#reach), because this command cannot harm it."""
 
     def rules(self) -> dict[str, Any]:
         """Return these fields as `Step` takes them."""

@@ -1,21 +1,33 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A robot without work walks away from a station whose command waits for that."""
+"""Finds the way out of the reach of a machine whose command waits for that."""
 
 from __future__ import annotations
 
+import cmath
+from collections.abc import Iterable, Iterator
+
+import numpy as np
+
 from muster.core.coordinator.base.config import WALK, CoordinatorConfig
+from muster.core.coordinator.base.events import BodySensed
 from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.coordinator.execution.right_of_way import way_out_of
+from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.ledger.ledger import Ledger
-from muster.core.stations import OCCUPIED_M
-from muster.core.types import Pose2D, separation
+from muster.core.stations import reach_of
+from muster.core.traffic.spots import APART_M, OFF_LANE_M, ON_LANE_COST
+from muster.core.types import Outcome, Pose2D, separation
 
-NEAR_M, CLEAR_M = OCCUPIED_M + 0.5, OCCUPIED_M + 0.9
-"""[m] from a station within which a robot's floor may reach it, and from which it does not."""
+SPARE_M = 0.1
+"""[m] by which a goal is further out than needed, because a body stops only near it."""
 AGAIN_S = 1.0
 """[s] between two walks, so that one which fails at once is not repeated without a pause."""
+MOST_FAILED = 4
+"""Of the newest goals that the robot has not reached, and avoids."""
+Reach = tuple[Pose2D, float]
+"""A station's place, and the distance [m] from it at which this robot's floor is clear."""
 
 
 class StationExit:
@@ -25,22 +37,77 @@ class StationExit:
         self._config, self._ledger = config, ledger
         self._name = way_out_of(f'station.{config.me}.{incarnation}')
         self._walks, self._next_at = 0, 0.0
+        self._failed: tuple[Pose2D, ...] = ()
+        self._chosen: tuple[object, Pose2D | None] = None, None
 
-    def goal(self, here: Pose2D) -> Pose2D | None:
-        """Return the nearest place clear of all stations, if the robot is in a command's way."""
+    def goal(self, body: BodySensed) -> Pose2D | None:
+        """Return a spot that is clear of all stations, if the robot is in a command's way."""
         config, occupied = self._config, self._ledger.duty.occupied
         if not occupied or WALK not in config.skills:
             return None
-        places, here = config.roadmap.places, config.roadmap.on_level(here)
-        if not any(separation(places[x], here) < NEAR_M for x in occupied if x in places):
+        here = config.roadmap.on_level(body.report.pose)
+        if body.floor is not None:  # The traffic controller goes by the floor that it holds.
+            at = body.floor.held.line[0]
+            here = Pose2D(at.real, at.imag, 0.0, here.level)
+        awaited = self._reaches(occupied, body)
+        station = next((at for at, metres in awaited if separation(at, here) < metres), None)
+        if station is None:
             return None
-        stations = [places[name] for name in config.stations if name in places]
-        clear = (x for x in places.values() if all(separation(x, y) >= CLEAR_M for y in stations))
-        return min(clear, key=lambda at: config.roadmap.distance(here, at), default=None)
+        basis = station, awaited, self._failed, config.roadmap.version, config.spots
+        if basis != self._chosen[0]:
+            spots = [x for x in self._spots(station, here) if _is_outside(x, awaited)]
+            # Any other station may be the next to need its floor.
+            others = self._reaches(config.stations, body)
+            tried = [(at, APART_M) for at in self._failed]
+            tiers = ([*others, *tried], tried, [])
+            found = (x for avoided in tiers for x in spots if _is_outside(x, avoided))
+            self._chosen = basis, next((x for x in found if self._can_wait_at(x, here)), None)
+        return self._chosen[1]
 
-    def set_out(self, here: Pose2D, now: float) -> Running | None:
+    def _reaches(self, names: Iterable[str], body: BodySensed) -> list[Reach]:
+        config, request = self._config, body.floor
+        usual = config.floor.config if config.floor is not None else FloorConfig()
+        radius_m = (request and request.radius_cm / 100) or usual.radius_m
+        margin_m = request.doubt.margin_cm / 100 if request and request.doubt else 0.0
+        body_m = radius_m + usual.pose_error_m + margin_m + TRACK_M + 0.01
+        machines = (reach_of(x, config.stations) for x in names if x in config.stations)
+        places = config.roadmap.places
+        return [(places[k], m + body_m) for x in machines for k, m in x.items() if k in places]
+
+    def _spots(self, station: Pose2D, here: Pose2D) -> Iterator[Pose2D]:
+        """Yield the spots around a station, those near it and off the lanes first, and then all
+        places. The machine stands before the station, although a map may not show it."""
+        config, centre = self._config, complex(station.x, station.y)
+        if config.spots is not None:
+            rows, off_lane_m = config.spots.around(station)
+            points = rows @ (1, 1j)
+            costs = np.abs(points - complex(here.x, here.y))
+            costs += ON_LANE_COST * (OFF_LANE_M - off_lane_m)
+            ahead_m = ((points - centre) * cmath.rect(1.0, -station.yaw)).real
+            for index in np.argsort(costs.round(6), kind='stable'):
+                at = complex(points[index])
+                if ahead_m[index] <= SPARE_M:
+                    yield Pose2D(at.real, at.imag, cmath.phase(centre - at), here.level)
+        places = config.roadmap.places.values()
+        yield from sorted(places, key=lambda at: separation(here, at))
+
+    def _can_wait_at(self, spot: Pose2D, here: Pose2D) -> bool:
+        config = self._config
+        is_reachable = np.isfinite(config.roadmap.distance(here, spot))
+        return bool(is_reachable) and config.can_wait_at(spot)
+
+    def set_out(self, body: BodySensed, now: float) -> Running | None:
         """Return the walk, if one is due."""
-        if (self._walks and now < self._next_at) or (goal := self.goal(here)) is None:
+        if (self._walks and now < self._next_at) or (goal := self.goal(body)) is None:
             return None
         self._walks, self._next_at = self._walks + 1, now + AGAIN_S
         return walk(self._name, self._walks, goal, self._config.me, Errand.WAY_OUT)
+
+    def ended(self, walked: Running, outcome: Outcome) -> None:
+        """Take the end of any walk. After one of its own has failed, the next has another goal."""
+        if walked.task_id == self._name and outcome is not Outcome.SUCCEEDED:
+            self._failed = (*self._failed, walked.spec.stops[0].pose)[-MOST_FAILED:]
+
+
+def _is_outside(spot: Pose2D, reaches: Iterable[Reach]) -> bool:
+    return all(separation(spot, at) >= metres + SPARE_M for at, metres in reaches)

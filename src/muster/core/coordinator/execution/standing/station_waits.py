@@ -15,6 +15,7 @@ import math
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import BodySensed, SkillEnded
 from muster.core.coordinator.base.running import Running
+from muster.core.ledger.jobs.exclusion import OCCUPIED
 from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.ledger import Ledger
 from muster.core.loads import CARRY, LIES_AT_M, PICK, TRANSFERS, named_load
@@ -46,7 +47,9 @@ class StationWaits:
             self._since = math.inf
             return
         assert running is not None
-        self.wait, self._since = hold.wait, min(self._since, now)
+        # The time in which robots leave a machine is no part of the wait for its cycle.
+        has_started = self.wait and (self.wait.detail, hold.wait.detail) == (OCCUPIED, RUNNING)
+        self.wait, self._since = hold.wait, now if has_started else min(self._since, now)
         self.is_overdue = now - self._since > self._config.recovery.station.give_back_s
         current = steps_of(running.spec)[hold.step]
         is_loading = current.transfer in TRANSFERS and hold.wait.detail == RUNNING
