@@ -28,6 +28,7 @@ from loads_trouble import INTERRUPTIONS, PEOPLE, Trouble
 
 from muster.core.types import separation
 from muster.runtime.preparation import prepare_kernels
+from muster.simulation.referees.machine_reach import WITHIN_REACH
 from muster.simulation.referees.referee import InvariantViolationError
 
 RUNS, QUICK_RUNS = 1000, 3
@@ -38,6 +39,7 @@ AT_STOP_M = 0.9
 """[m] from a place for loads at which a robot has arrived."""
 OF_INVARIANT = {'I21': 'hands_in_running_machine', 'I17': 'false_done', 'I24': 'table_wrong'}
 FIGURES = (*OF_INVARIANT.values(), 'overfilled', 'unfinished', 'other_violations')
+FIGURES += ('cycles_beside_robot',)
 
 
 @dataclass
@@ -57,6 +59,7 @@ class Run:
 
     def note(self, violation: str) -> None:
         figure = OF_INVARIANT.get(violation.split()[0], 'other_violations')
+        figure = 'cycles_beside_robot' if WITHIN_REACH in violation else figure
         self.failures.setdefault(figure, violation)
 
     def __str__(self) -> str:

@@ -55,6 +55,8 @@ class Exemption(enum.Enum):
     GIVEN_UP = 'I16: an operator cancelled a task or gave it up (tasks)'
     NO_ROUTE_FOR_LOAD = 'I16: a load for two failed, and had no wide, straight route (tasks)'
 
+    UNKNOWN_IN_REACH = 'I21: the team could not know of a robot near a machine (commands)'
+
     PERSON_HIDDEN = 'I22: a person was hidden, or out of view, until too late (encounters)'
     PERSON_PLACED = 'I22: a person or a robot was put down too near the other (encounters)'
     PERSON_STEPPED_IN = 'I22: a person turned into the way of a robot too late (encounters)'

@@ -11,12 +11,14 @@ machine may act until the link or a person reports otherwise, whatever the ledge
    own mission may use them.
 2. No command opens while another robot whose work there was interrupted is within 1 m, unless a
    person has cleared that robot's floor.
+3. No robot is within the reach of a machine that starts or runs, as `machine_reach` checks.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+from muster.core.coordinator.base.config import STANDING_CLEAR
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.ledger.commands import Command
@@ -45,6 +47,7 @@ from muster.simulation.referees.checker import (
     place_at,
     poses_of,
 )
+from muster.simulation.referees.machine_reach import ReachChecker
 from muster.simulation.referees.places import NEAR_M
 
 
@@ -53,6 +56,7 @@ class MachineChecker(Checker):
 
     def __init__(self, run: Run, report: Report) -> None:
         super().__init__(run, report)
+        self._reach = ReachChecker(run, report)
         self._open: dict[str, StationCommand] = {}
         self._newest: dict[str, int] = {}
         """The number of each station's newest command."""
@@ -63,6 +67,7 @@ class MachineChecker(Checker):
         """By robot, the station at which it has begun work without finishing it or leaving."""
 
     def decided(self, command: Command | None, ledger: Ledger) -> None:
+        self._reach.decided(command, ledger)
         self._follow_commands(ledger)
 
     def _follow_commands(self, ledger: Ledger) -> None:
@@ -81,6 +86,7 @@ class MachineChecker(Checker):
                 self._open.pop(name, None)
 
     def requested(self, request: Request) -> None:
+        self._reach.requested(request)
         if isinstance(request, ReportCommand) and request.outcome not in ('sent', 'unknown'):
             self._running.discard(request.name)
         elif isinstance(request, Confirm):
@@ -92,6 +98,8 @@ class MachineChecker(Checker):
         if body.robot in self._unfinished and not self._remains(body):
             del self._unfinished[body.robot]
         if work.task_id.startswith(LET_GO):  # Its hands may stay closed, so only a release counts.
+            return
+        if STANDING_CLEAR in work.spec.labels:
             return
         if self._stations and is_on_the_spot(step) and step.outcome in (None, Outcome.SUCCEEDED):
             for name in sorted({*self._stations_in_use(body, work)} & {*self._stations}):
