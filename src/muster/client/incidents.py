@@ -25,12 +25,14 @@ from muster.core.catalogue.incidents import (
     INHIBITIONS,
     KINDS,
     PRIORITIES,
+    SILENT_AFTER_FALL,
     STANDS,
     IncidentKind,
     Priority,
 )
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
-from muster.core.progress.alerts import BARRIER_KINDS
+from muster.core.floor.messages import Immobility
+from muster.core.progress.alerts import BARRIER_KINDS, advice_for
 from muster.core.remedies import Remedy
 from muster.core.types import FALLEN, WITNESS, Pose2D, RobotId, separation
 from muster.core.waits import LANE_MARK, WaitKind
@@ -180,9 +182,10 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     reasons |= {name: x.unfit_reason for name, x in state.robots.items() if state.hears(name)}
     reasons = {name: x for name, x in reasons.items() if x != WITNESS}
     found = {('silent', name): '' for name in _silent(alerts, state)}
+    # A robot that is silent, stopped or has another fault does not tell of its fall.
+    found |= {(FALLEN, name): '' for name in controls.fallen or ()}
     for name, reason in ((name, x) for name, x in reasons.items() if x):
-        # A robot that is stopped or has another fault gives only that as its reason.
-        is_known = name in (controls.fallen or ()) or alert_id(FALLEN, name) in controls.episodes
+        is_known = (FALLEN, name) in found or alert_id(FALLEN, name) in controls.episodes
         if reason == FALLEN or is_known:
             found[FALLEN, name] = ''
         else:
@@ -293,6 +296,8 @@ def _incident(key: str, group: Sequence[_Sign], state: TeamState) -> Incident:
     episodes = [state.controls.episodes.get(one, Episode(0.0)) for one in keys]
     returns = max((one.returns for one in episodes), default=0)
     step, remedies = _next_step(root, own)
+    if root.cause == FALLEN and any((x.cause, x.subject) == ('silent', subject) for x in group):
+        step, remedies = SILENT_AFTER_FALL, advice_for(subject, Immobility.SILENT)[2]
     if returns:
         step, remedies = _after_return(step, remedies, returns, state)
     starts = [*(one.since for one in alerts), *(one.since for one in episodes)]
@@ -365,6 +370,8 @@ def _advice(alerts: Sequence[Alert]) -> str:
 
 def _view_of(root: _Sign, alerts: Sequence[Alert], state: TeamState) -> RobotId:
     """Name the robot that has raised all these alerts, if the leader does not hear it."""
+    if root.cause == FALLEN and root.subject in (state.controls.fallen or ()):
+        return ''
     raisers = {'' if one.code in OF_THE_LEADER else one.robot for one in alerts} or {root.subject}
     lost = _silent(alerts, state) if state.is_led else set()
     return min(raisers) if len(raisers) == 1 and raisers <= lost else ''

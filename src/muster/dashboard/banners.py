@@ -184,7 +184,8 @@ def _fall(
     }
     # A stopped robot reports the stop, and not its fall.
     known = falls if controls.fallen is None else controls.fallen
-    fallen = sorted(x for x, why in reasons.items() if _tells_of_fall(why) or (why and x in known))
+    told = {x for x, why in reasons.items() if _tells_of_fall(why) or (why and x in known)}
+    fallen = sorted(told.union(controls.fallen or ()))
     if not fallen:
         return
     poses = {name: heard.robots[name].pose for name in fallen if name in heard.robots}

@@ -150,6 +150,7 @@ class BodyController:
         executor.keeps_place, executor.handicap = self.may_work, senses.handicap()
         executor.test_turn = self._motion.test_turn
         executor.freeze_hands(bool(self.frozen_by))
+        executor.is_posture_assumed = senses.posture.is_assumed
         executor.pose_check.is_lost = bool(senses.lost)
         output = self._hold_still(executor.step(view, now, site_now))
         if self._motion.is_contrary:

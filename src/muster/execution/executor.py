@@ -147,6 +147,8 @@ class SkillExecutor:
         """For the senses of a robot with a limited view of people; otherwise None."""
         self.test_turn = 0.0
         """[rad/s] at which a body turns that walks along a path by itself."""
+        self.is_posture_assumed = False
+        """The senses have not been told whether the body has fallen."""
         self.keeps_place = True
         """The controller clears this while nothing may be commanded, as in an emergency stop."""
         self.handicap = Handicap()
@@ -424,6 +426,7 @@ class SkillExecutor:
             parts.lookout.see(view, site_now)
         guard = parts.floor_guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
+            guard.is_posture_assumed = self.is_posture_assumed
             guard.begin_step(floor, view, work_now)
         if guard is not None and people is not None:
             guard.heed_people(people.standing, people.stood_s, people.wait_at, view.top_speed)

@@ -77,6 +77,8 @@ class FloorGuard:
         """The body wants to walk, and has no floor to walk on."""
         self.cause: Wait | None = None
         """Why the guard holds the body back in this step, if it does."""
+        self.is_posture_assumed = False
+        """As in `FloorRequest`."""
         self.held: HeldFloor | None = None
         self.load = PairRole()
         self.retreat = Retreat()
@@ -370,6 +372,7 @@ class FloorGuard:
             lift_exit=self.retreat.lift_exit,
             dead_spot=self.retreat.dead_spot,
             people=self._people,
+            is_posture_assumed=self.is_posture_assumed,
         )
 
     def _state_wait(

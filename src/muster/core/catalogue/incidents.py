@@ -67,6 +67,8 @@ STATES = {
     'needs_help': IncidentKind('{name} asks for help', 'high', 'Answer it with `muster assist`'),
 }
 """Each is an incident once an alert follows from it."""
+SILENT_AFTER_FALL = 'Check that nobody is hurt or near it. Then restart it, or carry it away'
+"""The step for a fallen robot that would not hear a request to get up."""
 AT_ONCE = ('fallen', 'team_stopped')
 """These states need no alert, so that they are one incident for as long as they last."""
 
@@ -175,6 +177,7 @@ _IMMOBILE = ('fallen', 'silent', 'stopped', 'paused', 'unfit', 'needs_help')
 INHIBITIONS = (
     Inhibition(('left_team',), (*STANDS, *_LACKS_TEAM, 'silent', 'off_roadmap', 'unfit')),
     Inhibition(('fallen',), (*STANDS, 'unfit', 'needs_help', 'sensor_failed', 'camera_failed')),
+    Inhibition(('fallen',), ('silent',)),
     Inhibition(('silent',), (*STANDS, *_LACKS_TEAM, 'member_unheard', 'unfit')),
     Inhibition(('silent',), ('building_unknown',), 'raiser'),
     Inhibition(('silent',), ('dead_spot', 'no_leader'), 'named'),

@@ -64,11 +64,6 @@ class ProgressService:
         self._stations = StationAlerts()
         self._roll_call = RollCall()
 
-    @property
-    def fallen(self) -> list[RobotId]:
-        """The robots whose last report says that they have fallen."""
-        return [name for name, one in self.monitor.walkers.items() if one.request.is_fallen]
-
     def tick(
         self,
         config: CoordinatorConfig,

@@ -193,6 +193,8 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     """From which it has just retreated."""
     people: Strip | None = None
     """Where people stand from whom it keeps a distance. The room is its separation."""
+    is_posture_assumed: bool = False
+    """Its process has not heard whether the body has fallen, so it cannot end a known fall."""
 
 
 class Intent(msgspec.Struct, frozen=True, array_like=True):

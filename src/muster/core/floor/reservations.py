@@ -197,6 +197,8 @@ class Reservations(Generic[H]):
         if doubt is not None and doubt.needs_operator:
             doubt = with_earlier_places(doubt, holder.doubt)
         self._note_doubt(holder, doubt)
+        if holder.footprint.is_fallen and request.is_posture_assumed and not request.is_fallen:
+            return  # A restart does not lift a body.
         if not holder.footprint.mate or request.load is None or request.is_fallen:
             self._note_footprint(holder, Footprint(request.radius_cm, request.is_fallen))
 
@@ -221,10 +223,13 @@ class Reservations(Generic[H]):
                 self._update(holder)
 
     def uncleared(self, recorded: Container[RobotId]) -> Iterator[H]:
-        """All robots but those whose record an operator has cleared since their last report."""
+        """All robots but those whose record an operator has cleared since their last report. A
+        fall that only the cleared record knew of ends with it."""
         for name, holder in self.holders.items():
             if name in recorded or not holder.was_recorded:
                 holder.was_recorded = name in recorded
+                if name not in recorded and holder.footprint.is_fallen > holder.request.is_fallen:
+                    self._note_footprint(holder, Footprint(holder.request.radius_cm))
                 yield holder
 
     def recall(self, holder: Holder) -> None:

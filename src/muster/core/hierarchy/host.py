@@ -62,6 +62,7 @@ from muster.core.hierarchy.base.plan import UpperGroup, groups_above
 from muster.core.hierarchy.board import draw_board
 from muster.core.hierarchy.parent.station import Station
 from muster.core.hierarchy.upper_groups import UpperGroups
+from muster.core.ledger.floor import recorded_falls
 from muster.core.model_versions import ModelFile
 from muster.core.services.interface import FloorContext, Service
 from muster.core.services.table import build_services
@@ -225,14 +226,12 @@ class Host:
             self._episodes = Episodes()
             return ()
         self.alerts.hear([self._webhook_alert.state, self._stray_alert.state])
-        fallen: list[RobotId] = []
         if (traffic := self.traffic) is not None:
             if traffic.progress is not None and traffic.controller is not None:
                 self.alerts.hear(traffic.progress.alerts)
-                fallen = traffic.progress.fallen
             self.alerts.hear(x for one in traffic.services for x in one.alerts(now))
         at = self.time.of(now)
-        self._episodes.look(top.ledger, top.ledger.alerts, fallen, at)
+        self._episodes.look(top.ledger, top.ledger.alerts, recorded_falls(top.ledger), at)
         if not self.alerts.tick(top, at):
             return ()
         return self._follow_proposals(now)
@@ -430,6 +429,8 @@ class Host:
         replica: Replica,
         fallen: tuple[RobotId, ...] | None = None,
     ) -> Board:
+        if not group and replica.ledger.floor:
+            fallen = tuple(sorted({*(fallen or ()), *recorded_falls(replica.ledger)}))
         board = draw_board(group, view, replica, self.config, fallen)
         if group:
             return board

@@ -103,6 +103,11 @@ def clear_floor(state: LedgerState, command: ClearFloor) -> Applied:
     return replace(accepted, changes=(*accepted.changes, *released))
 
 
+def recorded_falls(state: LedgerState) -> list[str]:
+    """Return the robots that have fallen, and are neither known to be up nor cleared away."""
+    return [k for k, x in state.floor.items() if x.footprint.is_fallen and not x.is_cleared]
+
+
 def _holds_no_floor(state: LedgerState, robot: str) -> str:
     if not state.floor:
         return f'robot: {robot!r} holds no floor, and neither does any other'

@@ -251,7 +251,8 @@ class ProgressMonitor:
         if walker.name in self.crossing and silent_s >= SETTLES_S - 1:
             return None
         if silent_s >= after_s or (is_known and silent_s >= SETTLES_S - 1):
-            return Stall(max(silent_s, down_s), Immobility.SILENT)
+            detail = 'it has fallen' if walker.footprint.is_fallen else ''
+            return Stall(max(silent_s, down_s), Immobility.SILENT, detail=detail)
         if down_s and stall.cause in NEEDS_A_PERSON:
             return replace(stall, seconds=max(stall.seconds, down_s))
         if walker.is_vehicle:  # it can neither give its task back nor step aside

@@ -338,7 +338,8 @@ class TeamDocument:
         traffic = self._traffic.write(bodies, heard.heard_at, queues or {}, self._now, steady)
         sight = _sight(heard, steady, self._told_alerts.values())
         banners = self._banners(heard, sight['state'], steady)
-        for name in (name for one in banners if one['kind'] == 'fall' for name in one['robots']):
+        fallen = (name for one in banners if one['kind'] == 'fall' for name in one['robots'])
+        for name in robots.keys() & fallen:
             robots[name]['has_fallen'] = True
         return {
             'now': round(self._now, 1),

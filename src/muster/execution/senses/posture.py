@@ -15,6 +15,11 @@ class Posture:
     is_fallen: bool = False
     is_sitting: bool = False
     is_holding: bool = False
+    is_assumed: bool = True
+    """Nothing has said yet whether it has fallen."""
+
+    def hear_fallen(self, is_fallen: bool) -> None:
+        self.is_fallen, self.is_assumed = is_fallen, False
 
     @property
     def is_upright(self) -> bool:

@@ -186,7 +186,7 @@ class Body(Senses):
         self.computer_temperature = message.temperature
 
     def _on_fallen(self, message: Bool) -> None:
-        self.posture.is_fallen = message.data
+        self.posture.hear_fallen(message.data)
 
     def _on_sitting(self, message: Bool) -> None:
         self.posture.is_sitting = message.data

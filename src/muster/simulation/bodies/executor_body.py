@@ -18,7 +18,12 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE, STANDING_CLEAR, CoordinatorConfig
+from muster.core.coordinator.base.config import (
+    AFTER_DRIVING,
+    DRIVE,
+    STANDING_CLEAR,
+    CoordinatorConfig,
+)
 from muster.core.coordinator.base.effects import (
     ClearZone,
     GrantFloor,
@@ -329,7 +334,8 @@ class ExecutorBody(SimulatedBody):
         """Send what the body tells of itself. Most reports follow a step at the same moment, when
         the pose and the charge are not new."""
         senses, now = self._senses, self._agenda.now
-        self._fallen.send_state(self._hear_fallen, self.has_fallen, senses.posture.is_fallen, now)
+        known = not self.has_fallen if senses.posture.is_assumed else senses.posture.is_fallen
+        self._fallen.send_state(self._hear_fallen, self.has_fallen, known, now)
         # A driver that fails to report a fall does not name it as a defect either.
         is_untold = self.has_fallen and not senses.posture.is_fallen
         senses.defect = next(iter(self.defects), '') if is_untold else self._defect()
@@ -348,7 +354,7 @@ class ExecutorBody(SimulatedBody):
         self._senses.hear_odometry(motion[1], stamp_s, motion[0], self._variance)
 
     def _hear_fallen(self, is_fallen: bool, stamp_s: float) -> None:
-        self._senses.posture.is_fallen = is_fallen
+        self._senses.posture.hear_fallen(is_fallen)
 
     def _hear_level(self, level: str, stamp_s: float) -> None:
         self._senses.hear_level(level)

@@ -74,7 +74,9 @@ class ReachChecker(Checker):
         is_carried = not separation(self._poses.get(robot, body.pose), body.pose) < CARRIED_M
         has_moved = self._poses.get(robot, body.pose) != body.pose
         self._poses[robot] = body.pose
-        is_unguided = has_moved and self._run.terrain.shows_neighbours and not links.linked_s(robot)
+        is_unguided = (
+            has_moved and self._run.terrain.shows_neighbours and not links.linked_s(robot)
+        )
         if is_carried or is_unguided:
             self._unknown_since[robot] = now
         elif min(now - self._unknown_since.get(robot, now), links.linked_s(robot)) > REPORT_S:

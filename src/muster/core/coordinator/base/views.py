@@ -252,7 +252,7 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     in_order: tuple[RobotId, ...] = ()
     """Robots that do their tasks in the order of arrival."""
     fallen: tuple[RobotId, ...] | None = None
-    """Robots that lie on the floor; None from a leader that does not hear each robot itself."""
+    """Robots that lie on the floor, also silent ones; None from a leader that cannot tell."""
 
     def acknowledgement(
         self, robot: RobotId, code: str, at: float, alert_id: str | None = None

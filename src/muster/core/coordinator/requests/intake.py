@@ -34,8 +34,8 @@ from muster.core.coordinator.requests.job_checks import (
 )
 from muster.core.coordinator.requests.rescue import STAND_BY
 from muster.core.coordinator.requests.station_checks import station_flaws
-from muster.core.ledger.hand_over.parts import parts_of
 from muster.core.ledger.features import Feature
+from muster.core.ledger.hand_over.parts import parts_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
 from muster.core.loads import with_default_transfers
