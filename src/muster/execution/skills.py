@@ -227,6 +227,9 @@ class BodyView:
     """Those of `people` and `neighbours` who have left the robot's view."""
     seen_floor: SeenFloor | None = None
     """Set on a robot that senses people only by cameras. The executor keeps it to that floor."""
+    container: str = ''
+    """In a drop with `into`: the load that is to receive it. The hands open only within 0.6 m of
+    that, and if no other load is as near."""
 
 
 @quick_init

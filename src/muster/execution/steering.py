@@ -127,6 +127,7 @@ class Steering:
             top_speed=min(view.top_speed, parts.max_speed),
             handed_over=parts.loads.tracker.handed_over(work),
             loads=parts.loads.tracker.owed_by(work, view),
+            container=parts.loads.stations.container_of(work),
             radius_m=parts.body.radius_m,
             patience_s=parts.authority.recovery.obstacle.fail_s,
             carrying=guard.load.carrying if guard is not None else Carrying.UNMANAGED,

@@ -19,7 +19,8 @@ from collections.abc import Callable
 
 from muster.core.loads import LIES_AT_M, UNNAMED
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
-from muster.execution.safeguards.load_tracker import is_in_hands, loads_in_sight
+from muster.execution.safeguards.load_tracker import hands_of, is_in_hands, loads_in_sight
+from muster.execution.safeguards.lying_loads import receives, rivals_of
 from muster.execution.skill_parameters import Parameter
 from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.execution.values import replace
@@ -114,6 +115,7 @@ class CarryParcel:
         self._way = Approach(FETCHED, carries=True)
         self._target = Pose2D(0.0, 0.0)
         self._navigator: Navigator | None = None
+        self._before_box: Pose2D | None = None
 
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
@@ -264,7 +266,7 @@ class CarryParcel:
             lost_at = body.loads.get(self._parcel)
             return self._fetch_again(body, body.objects.get(self._parcel, lost_at))
         if self._navigator is None:
-            self._navigator = Navigator(self._router, self._place, must_arrive=True)
+            self._navigator = Navigator(self._router, self._stand, must_arrive=True)
             self._way.set_out(LIFTED, BROUGHT, carries=True)
         leg = self._navigator.step(body)
         if leg.getting is Getting.NOWHERE:
@@ -272,15 +274,34 @@ class CarryParcel:
         if leg.getting is Getting.THERE:
             return self._enter(self._turn, body)
         activity = f'bringing {self._parcel} to {self._place_name}'
-        return self._walk(leg, body, activity, self._place.yaw)
+        return self._walk(leg, body, activity, self._stand.yaw)
 
     def _turn(self, body: BodyView) -> SkillStep:
         if self._must_fetch(body):
             return self._enter(self._bring, body)
-        turn = facing(body.pose.yaw, self._place.yaw)
-        if turn is None or self._elapsed(body) > AIM_S:
-            return self._enter(self._set_down, body)
-        return self._doing(f'turning at {self._place_name}', turn)
+        turn = facing(body.pose.yaw, self._stand.yaw)
+        if turn is not None and self._elapsed(body) <= AIM_S:
+            return self._doing(f'turning at {self._place_name}', turn)
+        if self._before_box is None and (stand := self._place_before_container(body)):
+            self._before_box = stand
+            return self._enter(self._bring, body)
+        return self._enter(self._set_down, body)
+
+    @property
+    def _stand(self) -> Pose2D:
+        """Where the robot stands to set the parcel down."""
+        return self._before_box or self._place
+
+    def _place_before_container(self, body: BodyView) -> Pose2D | None:
+        """Return where to stand instead, if the parcel would miss its container from here."""
+        box, own = body.container, {self._parcel, *body.loads, *body.held}
+        loads = {name: at for name, at in loads_in_sight(body).items() if name not in own}
+        if box not in loads or not self._goal.has(loads[box]):
+            return None
+        rivals = rivals_of(box, loads).values()
+        if receives(loads[box], rivals, hands_of(body)):
+            return None
+        return standing_place(self._router, body, loads[box], rivals)
 
     def _set_down(self, body: BodyView) -> SkillStep:
         if self._has_caught(body):

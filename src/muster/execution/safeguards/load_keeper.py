@@ -125,6 +125,7 @@ class LoadKeeper:
     ) -> SkillStep:
         """What the hands may do of a step; an idle body passes an empty one."""
         self.tracker.follow(step, view, execution)
+        self.stations.lying.follow(view)
         if self.tracker.follow_grasp(step, view, execution) and not (
             view.is_holding or view.has_own_hands
         ):
@@ -229,7 +230,8 @@ class LoadKeeper:
         is_elsewhere = chosen and not is_walking and _has_moved(chosen[0], view)
         if chosen is None or chosen[1] != conditions or is_elsewhere:
             site, source = self._site(), self.cargo[1].source if self.cargo else None
-            rules = self._avoided, source, self.stations.stations()
+            loads = self.stations.lying.in_sight(view).values()
+            rules = self._avoided, source, (*self.stations.stations(), *loads)
             spot = site.nearest(here, conditions, True, *rules)
             is_closed = self.stations.closed_for_release(view)
             if spot is None and (is_closed or not site.is_clear(here, conditions, False)):

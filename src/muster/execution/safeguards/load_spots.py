@@ -11,8 +11,8 @@ That walk is shown as `set_down@ROBOT`. The robot gives its task back only when 
 - The robot falls, its body fails, or it carries the load with a partner: On the spot.
 - It cannot set out for 15 s, as without a leader or under `muster pause --hold`: On the spot. A
   robot that is paused by name keeps it.
-- It is at a station that is full, or to which it is not admitted: It keeps the load until it has
-  left, unless it falls.
+- It is at a station that is full, or to which it is not admitted, or it sees another load within
+  1 m outside a station: It keeps the load until it has left, unless it falls.
 - It is in a lift: It keeps the load until it is outside. Only a fall or the end of its process
   leaves one in a cabin.
 """
@@ -41,7 +41,7 @@ lies up to 0.6 m from the body."""
 AREA_M = 1.5
 """[m] likewise from forbidden floor, so that a robot may stand beside the load."""
 STATION_M = 1.6
-"""[m] likewise from stations, so that the load does not count as lying in one."""
+"""[m] likewise from stations and other loads, so that the load ends up in none of them."""
 NARROW_M = 2.0
 """[m] of width below which a load blocks a passage."""
 REACH_M = (12.0, 60.0)

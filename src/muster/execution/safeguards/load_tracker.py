@@ -118,6 +118,10 @@ class LoadTracker:
     def is_in_hands(self, name: str) -> bool:
         return name in self._loads and self._loads[name].lies_at is None
 
+    def is_own(self, name: str) -> bool:
+        """Return whether a load is in the hands, or was given up and has yet to leave them."""
+        return self.is_in_hands(name) or name in self._given_up
+
     def place_of_load(self, attempt: tuple[TaskId, int]) -> str | None:
         """Return the place of an attempt's newest load; None if it has no load."""
         loads = (

@@ -6,7 +6,8 @@
 A pick, a drop or a delivery is admitted to its stops, and to what the ledger adds as `Access`. If
 it must work at another station, it reports that and ends without using a retry. The ledger then
 claims that station for the next attempt. It also ends if it sees that its destination is full, or
-lacks its container.
+lacks its container. Hands open for a container only where that one receives the load, and a load
+that was given up is carried clear of all others, which may be containers.
 
 Any other skill of one robot grips at a station only if its step names that as its `station`.
 """
@@ -42,6 +43,7 @@ from muster.execution.safeguards.load_tracker import (
     loads_in_sight,
     nearest_place,
 )
+from muster.execution.safeguards.lying_loads import LyingLoads, receives, rivals_of
 from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.execution.values import replace
 
@@ -58,6 +60,7 @@ class StationGuard:
 
     def __init__(self, authority: Authority, tracker: LoadTracker) -> None:
         self._authority, self._tracker = authority, tracker
+        self.lying = LyingLoads(tracker.is_own)
         self._work: Execution | None = None
         """The newest step of a task, as opposed to an errand."""
         self._attempt: tuple[TaskId, int] = '', 0
@@ -83,6 +86,10 @@ class StationGuard:
     @property
     def _rules(self) -> RuleHands:
         return self._authority.hands
+
+    def container_of(self, work: Execution) -> str:
+        """Return `BodyView.container`."""
+        return self._access.container if work is self._work else ''
 
     def begin(self, work: Execution, is_errand: bool) -> None:
         """Take a new step or attempt. An errand inherits what the attempt before it may do."""
@@ -114,12 +121,13 @@ class StationGuard:
 
     def closed_for_release(self, view: BodyView) -> bool:
         """Return whether a load that was given up must not be set down here."""
-        if not self._rules.stations or view.is_fallen:
+        if view.is_fallen:
             return False
-        at = hands_of(view)
-        at = at if self._station_at(at) else _after_braking(at, view)
+        hands = hands_of(view)
+        at = hands if self._station_at(hands) else _after_braking(hands, view)
         if not (name := self._station_at(at)):
-            return False
+            loads = self.lying.in_sight(view).values()
+            return any(separation(x, y) < LIES_AT_M for x in loads for y in (hands, at))
         # A part that is meant for a container has no claim on the station's room.
         is_for_container = bool(self._access.container) and name in self._admitted
         # All loads leave the hands at once, but the claim on the station is for one.
@@ -276,6 +284,8 @@ class StationGuard:
             return step
         if step.outcome is None and step.grip is not None and self._rules.stations:
             step = self._allow_grip(step, work, view)
+        if step.outcome is None and step.grip is False and self._access.container:
+            step = self._allow_filling(step, work, view)
         if self._rules.stations and work.spec.kind in (PICK, CARRY):
             self._follow_grasp(step, work, view)
         if step.grip_target and not view.is_holding:
@@ -283,6 +293,24 @@ class StationGuard:
         if step.trouble is Trouble.NOT_FOUND and work.cargo is None:
             self._note_absence(work, view)
         return self._confirm(step, work, view) if step.outcome is Outcome.SUCCEEDED else step
+
+    def _allow_filling(self, step: SkillStep, work: Execution, view: BodyView) -> SkillStep:
+        """Keep the hands closed at the destination unless the container would receive the load."""
+        box, hands, loads = self._access.container, hands_of(view), self.lying.in_sight(view)
+        goals = (_on_level(one, view.pose) for one in self._goals())
+        is_there = any(separation(hands, goal) < 2 * LIES_AT_M for goal in goals)
+        is_opening = work.last.grip is False or not view.is_holding
+        if is_opening or not (is_there and view.recognises_loads and work.spec.kind in MOVERS):
+            return step
+        if box not in loads:
+            return self._without_container(work, box, work.spec.stops[-1].place, view.now_s)
+        rivals = rivals_of(box, loads)
+        if receives(loads[box], rivals.values(), hands):
+            return step
+        metres, other = nearest_place(hands, rivals)
+        why = f'{other} is in the way' if metres < LIES_AT_M else 'the hands do not reach it'
+        detail = f'nothing can be put into {box}, because {why}; move {box} onto the stop'
+        return _ended(work, Outcome.TASK_FAILED, detail)
 
     def _follow_grasp(self, step: SkillStep, work: Execution, view: BodyView) -> None:
         """Report a load that the hands have taken out of a station, and lost before the skill has
