@@ -282,9 +282,8 @@ class Causes:
         """The command for which a machine's reach is kept clear, or the robots that it awaits."""
         station = self._truth.ledger.stations.get(name)
         if station is None or (command := station.open_command) is None:
-            return only_if(
-                station and station.in_reach, name, *((station and station.in_reach) or ())
-            )
+            robots = (station.in_reach or ()) if station else ()
+            return only_if(robots, name, *robots)
         return {name, command.task_id} | only_if(command.state == 'sent', TIME)
 
     def _no_crossing(self, robot: RobotId, wait: Wait) -> set[str]:

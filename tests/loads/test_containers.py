@@ -1,0 +1,74 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A part goes into the container that was named, or into none."""
+
+import pytest
+from tests.virtual_plant import SPURS, step, write_plant
+
+from muster.core.types import TaskState
+from muster.testing import VirtualTeam
+
+X, Y, _ = SPURS['gauge']
+FILL = step('pick', 'conveyor'), step('drop', 'gauge', into='box_1')
+WAIT = step('pick', 'conveyor'), step('go_to', 'gauge'), step('confirm'), step('drop', 'bin')
+
+
+def shop(folder, loads, **fields):
+    handling = {'sight_m': 4, 'containers': ['box_*'], 'release_s': 2}
+    file = write_plant(folder, **fields)
+    return VirtualTeam(file, loads={'gear': 'conveyor', **loads}, handling=handling)
+
+
+def inside(team):
+    return team.simulation.terrain.parcels.inside
+
+
+def listed(team):
+    return next(one for one in team.client.loads() if one.name == 'gear')
+
+
+def assert_lies_clear(team):
+    team.run_until(lambda: not team.locate_load('gear').carrier, 60)
+    team.run(3)
+    true, said = team.locate_load('gear').pose, listed(team)
+    assert 'gear' not in inside(team) and said.location != 'load'
+    assert (said.at.x, said.at.y) == pytest.approx((true.x, true.y), abs=0.3)
+
+
+@pytest.mark.parametrize('stations', [{}, {'gauge': {'capacity': 2}}])
+@pytest.mark.parametrize('at', [(X + 0.6, Y + 0.4), (X - 0.5, Y), (X, Y - 0.6)])
+def test_the_robot_steps_up_to_a_box_beside_the_stop(tmp_path, at, stations):
+    with shop(tmp_path, {'box_2': 'gauge', 'box_1': at}, stations=stations) as team:
+        task = team.client.submit_mission(FILL).wait(120)
+        assert (task.state, task.attempt) == (TaskState.DONE, 1)
+        assert inside(team) == {'gear': 'box_1'} and listed(team).holder == 'box_1'
+
+
+def test_the_hands_stay_closed_over_another_box_whatever_the_skill_does(tmp_path, monkeypatch):
+    monkeypatch.setattr('muster.skills.carry_parcel.receives', lambda *_: True)
+    with shop(tmp_path, {'box_2': 'gauge', 'box_1': (X + 0.6, Y + 0.4)}) as team:
+        task = team.client.submit_mission(FILL).wait(400)
+        assert task.state is TaskState.FAILED and 'box_2' in task.detail
+        assert_lies_clear(team)
+
+
+@pytest.mark.parametrize('comes_late', [False, True])
+def test_a_part_that_is_given_up_is_carried_clear_of_a_box(tmp_path, comes_late):
+    with shop(tmp_path, {'box_2': 'n2' if comes_late else 'gauge'}) as team:
+        order = team.client.submit_mission(WAIT)
+        team.run_until(lambda: (x := team.client.task(order.id).progress) and x.step == 2, 120)
+        team.move_load('box_2', 'gauge')
+        team.run(2)
+        order.cancel()
+        assert_lies_clear(team)
+
+
+def test_the_contents_of_a_box_do_not_keep_it_in_the_hands(tmp_path):
+    with shop(tmp_path, {'box_1': 'gauge'}) as team:
+        steps = [*FILL, step('pick', 'gauge'), step('go_to', 'bin'), *WAIT[2:]]
+        order = team.client.submit_mission(steps)
+        team.run_until(lambda: (x := team.client.task(order.id).progress) and x.step == 4, 120)
+        order.cancel()
+        team.run(6)
+        assert team.locate_load('box_1').place == 'bin' and inside(team) == {'gear': 'box_1'}
