@@ -413,6 +413,8 @@ class TrafficController:
                 rules.is_near(walker.request, walker.path, WIDE_M)
                 or self.coverage.is_on_path(walker)
                 or walker.fences_met
+                # On a narrow strip, it leaves a machine's reach sooner.
+                or any(one.covers(walker.shapes) for one in self.fences)
                 or self._is_delayed(walker, walker.path)
             ):
                 met = walker
