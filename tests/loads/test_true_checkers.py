@@ -46,10 +46,10 @@ def test_a_grasp_in_a_running_machine_is_noticed_without_a_task(tmp_path):
 @pytest.mark.parametrize('is_planted', [True, False])
 def test_a_command_beside_a_robot_whose_work_was_interrupted(is_planted, tmp_path, monkeypatch):
     if is_planted:
-        monkeypatch.setattr('muster.core.coordinator.status.stations._is_at', lambda *_: False)
+        monkeypatch.setattr('muster.core.floor.fences.Fence.covers', lambda *_: False)
     stations, starts = {'press': {'count': 1}}, ('s1', 'n2')
     team = shop(tmp_path, {'a': 'press'}, stations, starts=starts, failed_grasps=1, grasp_s=2)
-    with breaks('I21', 'beside r0') if is_planted else nullcontext(), team:
+    with breaks('I21', 'r0 is within') if is_planted else nullcontext(), team:
         fetch = team.client.submit('carry_parcel', ['press', 'rack'], robot='r0')
         team.run_until(lambda: team.mishaps['failed grasps'])
         team.client.estop('r0')

@@ -7,6 +7,8 @@ import json
 from contextlib import ExitStack
 from dataclasses import replace
 
+import math
+
 import pytest
 from tests.releases.older import OF_0_6, baseline_of_0_6
 from tests.virtual_plant import RACK, step, write_plant
@@ -99,7 +101,8 @@ def test_a_delivery_to_the_coordinates_of_a_running_machine_waits(tmp_path, squa
         order = team.client.submit('carry_parcel', ['s1', '4,-2'])
         team.run(50)
         assert team.locate_load('T').place != 'press'
-        assert team.client.task(order.id).state is TaskState.PENDING
+        carrier = team.pose(team.locate_load('T').carrier)
+        assert math.dist((carrier.x, carrier.y), (4, -2)) > 1
         team.client.report_command('press', number, 'done')
         assert order.wait(100).state is TaskState.DONE and counts(team) == {'press': 1}
 

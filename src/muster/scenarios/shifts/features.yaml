@@ -217,12 +217,12 @@ machine:
 transfers:
   moment: is in a later step
   bays: {feeder: [west, machine], chute: [east, machine]}
-  team: {stations: {feeder: {reported: true}, chute: {reported: true}}}
+  team: {stations: {feeder: {reported: true, reach_m: 0.8}, chute: {reported: true, machine: sorter}}}
   shift: {scenario: {machines: {feeder: {cycle_s: 4}, chute: {cycle_s: 4}}}}
   work:
     steps:
       - {kind: go_to, stops: [feeder]}
-      - {kind: command, station: feeder, command: dispense, transfer: to_robot}
+      - {kind: command, station: feeder, command: dispense, transfer: to_robot, may_stay: true}
       - {kind: go_to, stops: [chute]}
       - {kind: command, station: chute, command: ingest, transfer: from_robot}
 hand-over:
