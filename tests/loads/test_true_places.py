@@ -4,10 +4,9 @@
 """Whole teams whose orders, tables and robots disagree about where a load is."""
 
 import json
+import math
 from contextlib import ExitStack
 from dataclasses import replace
-
-import math
 
 import pytest
 from tests.releases.older import OF_0_6, baseline_of_0_6
