@@ -184,7 +184,7 @@ class LeaderTerm(abc.ABC):
         blockers = self.blockers(now)
         if blockers != self._ledger.blockers:
             self._replica.propose('blockers', SetBlockers(blockers, now.node))
-        if review := due_review(self._config, self._ledger, now.node):
+        if review := due_review(self._config, self._ledger, now.node, added):
             self._replica.propose('stations', review)
         for load in given_up_loads(self._ledger, lambda robot: self._is_lost(robot, now)):
             self._replica.propose(f'load {load.cargo.name}', load)

@@ -83,11 +83,15 @@ def station_statuses(ledger: Ledger, config: CoordinatorConfig) -> tuple[Station
     )
 
 
-def due_review(config: CoordinatorConfig, ledger: Ledger, at: float) -> ReviewStations | None:
-    """Return what the leader is to propose about stations at a team time."""
+def due_review(
+    config: CoordinatorConfig, ledger: Ledger, at: float, enabling: int = 0
+) -> ReviewStations | None:
+    """Return what the leader is to propose about stations at a team time, behind its entry that
+    is `enabling` some features."""
     if not (config.stations or ledger.stations):
         return None
-    if (configs := ledger.wanted_stations(_described(config, ledger))) != ledger.station_configs():
+    configs = ledger.wanted_stations(_described(config, ledger.enabled | enabling))
+    if configs != ledger.station_configs():
         return ReviewStations(at, configs)
     if occupants := dict(_changed_occupants(config, ledger)):
         return ReviewStations(at, occupants=occupants)
@@ -101,9 +105,9 @@ def due_review(config: CoordinatorConfig, ledger: Ledger, at: float) -> ReviewSt
     return ReviewStations(at) if is_due else None
 
 
-def _described(config: CoordinatorConfig, ledger: Ledger) -> Mapping[str, StationConfig]:
+def _described(config: CoordinatorConfig, features: int) -> Mapping[str, StationConfig]:
     """Return the team file's stations, with their reach if the team can keep that clear."""
-    if config.floor is not None and ledger.all_have(Feature.REACH):
+    if config.floor is not None and features & Feature.REACH.value:
         return config.stations
     return {name: replace(one, reach=UNSET) for name, one in config.stations.items()}
 
