@@ -257,7 +257,7 @@ class TrafficController:
         onward = plan[held].b - plan[held].a if held < len(plan) else None
         makes_room = walker.makes_room and walker.can_make_room
         refusal = self.coverage.refusals.get(robot)
-        at_fence = next((x.wait for x in walker.fences if x.name == walker.waits_for), None)
+        at_fence = next((x.wait for x in walker.closed_fences if x.name == walker.waits_for), None)
         return FloorGrant(
             life,
             heard_at,

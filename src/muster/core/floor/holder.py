@@ -68,7 +68,7 @@ class Holder:
     """It may walk on its floor although it is silent."""
     may_resume: bool = False
     """It has lost its radio, and the team still expects it to go on where it stands."""
-    fences: tuple[Fence, ...] = ()
+    closed_fences: tuple[Fence, ...] = ()
     """Those that it may not enter."""
 
     @property

@@ -155,7 +155,7 @@ class Reservations(Generic[H]):
         inside = {one: self.within(one) for one in fences}
         closed = [x for x in fences if x.is_running or all(map(is_leaving, inside[x]))]
         for one in self.holders.values():
-            one.fences = tuple(x for x in closed if x.is_running or one not in inside[x])
+            one.closed_fences = tuple(x for x in closed if x.is_running or one not in inside[x])
 
     def within(self, fence: Fence) -> list[H]:
         """The robots that may be inside a fence, or have been granted floor there."""
@@ -330,7 +330,7 @@ def kept_apart(holder: Holder, among: Iterable[H]) -> Iterator[H]:
 
 def _fence_on(holder: Holder, line: list[complex], room_m: float, may_escape: bool) -> str:
     """The name of a fence that a robot or its load would pass on a strip; empty for none."""
-    for fence in holder.fences:
+    for fence in holder.closed_fences:
         wide_m = room_m + holder.margin_m + holder.extra_m
         load = holder.pair.load_floor(holder, line, room_m) if holder.pair else []
         is_leaving = may_escape and fence.covers(holder.shapes)

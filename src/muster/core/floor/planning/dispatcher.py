@@ -108,12 +108,14 @@ class Dispatcher:
         self._planner.fences = fences
         for walker in self._walkers.values():
             plan, before = self._table.plans[walker.name], walker.fences_met
-            ahead = [(x.a, x.b) for x in plan if not x.is_held] if walker.fences else []
+            ahead = [(x.a, x.b) for x in plan if not x.is_held] if walker.closed_fences else []
             room_m = walker.fence_room_m
-            barring = [x for x in walker.fences if any(x.is_entered(y, room_m) for y in ahead)]
+            barring = [
+                x for x in walker.closed_fences if any(x.is_entered(y, room_m) for y in ahead)
+            ]
             walker.fences_met = tuple(
                 one
-                for one in walker.fences
+                for one in walker.closed_fences
                 if one in before or one in barring or one.is_entered(walker.path, room_m)
             )
             if barring or (walker.fences_met != before and not self.serves_goals(walker)):
@@ -121,7 +123,7 @@ class Dispatcher:
             if walker.fences_met != before:
                 walker.state.schedule_check()
                 self.note_new_routes(walker)
-            if any(x.name == walker.waits_for and x not in walker.fences for x in before):
+            if any(x.name == walker.waits_for and x not in walker.closed_fences for x in before):
                 walker.wait_for('')
 
     def note_new_routes(self, *walkers: Walker) -> None:

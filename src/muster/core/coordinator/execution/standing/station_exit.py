@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import cmath
 from collections.abc import Iterable, Iterator
 
 import numpy as np
@@ -59,7 +58,7 @@ class StationExit:
             # Any other station may be the next to need its floor.
             others = self._reaches(config.stations, body)
             tried = [(at, APART_M) for at in self._failed]
-            tiers = ([*others, *tried], tried, [])
+            tiers: tuple[list[Reach], ...] = ([*others, *tried], tried, [])
             found = (x for avoided in tiers for x in spots if _is_outside(x, avoided))
             self._chosen = basis, next((x for x in found if self._can_wait_at(x, here)), None)
         return self._chosen[1]
@@ -83,11 +82,11 @@ class StationExit:
             points = rows @ (1, 1j)
             costs = np.abs(points - complex(here.x, here.y))
             costs += ON_LANE_COST * (OFF_LANE_M - off_lane_m)
-            ahead_m = ((points - centre) * cmath.rect(1.0, -station.yaw)).real
+            ahead_m = ((points - centre) * np.exp(-1j * station.yaw)).real
             for index in np.argsort(costs.round(6), kind='stable'):
                 at = complex(points[index])
                 if ahead_m[index] <= SPARE_M:
-                    yield Pose2D(at.real, at.imag, cmath.phase(centre - at), here.level)
+                    yield Pose2D(at.real, at.imag, float(np.angle(centre - at)), here.level)
         places = config.roadmap.places.values()
         yield from sorted(places, key=lambda at: separation(here, at))
 
