@@ -300,7 +300,7 @@ ACTIVITIES = (
     ),
     Activity(
         'dispensing',
-        ('transfer',),
+        ('transfer', 'may_stay'),
         mission(
             step('go_to', 'slot'),
             step('command', station='slot', command='dispense', parameters={'parcel': 'tote'}),
