@@ -4,6 +4,7 @@
 """Whole teams whose orders, tables and robots disagree about where a load is."""
 
 import json
+import math
 from contextlib import ExitStack
 from dataclasses import replace
 
@@ -99,7 +100,8 @@ def test_a_delivery_to_the_coordinates_of_a_running_machine_waits(tmp_path, squa
         order = team.client.submit('carry_parcel', ['s1', '4,-2'])
         team.run(50)
         assert team.locate_load('T').place != 'press'
-        assert team.client.task(order.id).state is TaskState.PENDING
+        carrier = team.pose(team.locate_load('T').carrier)
+        assert math.dist((carrier.x, carrier.y), (4, -2)) > 1
         team.client.report_command('press', number, 'done')
         assert order.wait(100).state is TaskState.DONE and counts(team) == {'press': 1}
 

@@ -193,6 +193,8 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     """From which it has just retreated."""
     people: Strip | None = None
     """Where people stand from whom it keeps a distance. The room is its separation."""
+    is_posture_assumed: bool = False
+    """Its process has not heard whether the body has fallen, so it cannot end a known fall."""
 
 
 class Intent(msgspec.Struct, frozen=True, array_like=True):
@@ -374,7 +376,7 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     ends_crossing: float | None = None
     """`Crossing.since` of a record that the robot is to give up."""
     refusal: Wait | None = None
-    """Why it may not enter an area without radio."""
+    """Why it may not enter an area without radio, or the reach of a machine."""
     is_new_leader: bool = False
     """The leader has only just been elected, which would explain a robot's lack of answers."""
     stops: Stops | None = None

@@ -10,6 +10,7 @@
    no grant until it has acknowledged the last, so its report accounts for every grant before it.
 4. If a robot turns out to be elsewhere, larger or less certain, the floor around it is recalled.
 5. A silent robot that may retreat, or is crossing, may be anywhere on its floor and on the move.
+6. No grant leads into the fence around a machine that runs.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ from msgspec.structs import replace
 from muster.core.floor import conflicts, geometry
 from muster.core.floor.carrying.pair import SPARE_M, Pair
 from muster.core.floor.config import SILENT_S, TRACK_M
+from muster.core.floor.fences import Fence
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.holder import Holder
 from muster.core.floor.messages import Doubt, FloorRequest, Footprint, Hold, Strip
@@ -74,6 +76,7 @@ class Claim:
 
     def _blocker(self, line: list[complex], room_m: float, escapes: bool) -> str:
         name = self._reservations.blocker(self._holder, line, room_m, escapes)
+        name = name or _fence_on(self._holder, line, room_m, escapes)
         return name or self._reservations.dead_spot_on(self._holder, line)
 
 
@@ -147,6 +150,17 @@ class Reservations(Generic[H]):
                     return other.name
         return ''
 
+    def close(self, fences: Sequence[Fence], is_leaving: Callable[[H], bool]) -> None:
+        """Decide which of some fences each robot may not enter."""
+        inside = {one: self.within(one) for one in fences}
+        closed = [x for x in fences if x.is_running or all(map(is_leaving, inside[x]))]
+        for one in self.holders.values():
+            one.closed_fences = tuple(x for x in closed if x.is_running or one not in inside[x])
+
+    def within(self, fence: Fence) -> list[H]:
+        """The robots that may be inside a fence, or have been granted floor there."""
+        return [x for x in self.holders.values() if x.may_be_anywhere or fence.covers(x.shapes)]
+
     def admit(self, holder: H, hold: Hold, is_recorded: bool) -> None:
         """Add a robot that has not been heard."""
         self.holders[holder.name], holder.was_recorded = holder, is_recorded
@@ -183,6 +197,8 @@ class Reservations(Generic[H]):
         if doubt is not None and doubt.needs_operator:
             doubt = with_earlier_places(doubt, holder.doubt)
         self._note_doubt(holder, doubt)
+        if holder.footprint.is_fallen and request.is_posture_assumed and not request.is_fallen:
+            return  # A restart does not lift a body.
         if not holder.footprint.mate or request.load is None or request.is_fallen:
             self._note_footprint(holder, Footprint(request.radius_cm, request.is_fallen))
 
@@ -207,10 +223,13 @@ class Reservations(Generic[H]):
                 self._update(holder)
 
     def uncleared(self, recorded: Container[RobotId]) -> Iterator[H]:
-        """All robots but those whose record an operator has cleared since their last report."""
+        """All robots but those whose record an operator has cleared since their last report. A
+        fall that only the cleared record knew of ends with it."""
         for name, holder in self.holders.items():
             if name in recorded or not holder.was_recorded:
                 holder.was_recorded = name in recorded
+                if name not in recorded and holder.footprint.is_fallen > holder.request.is_fallen:
+                    self._note_footprint(holder, Footprint(holder.request.radius_cm))
                 yield holder
 
     def recall(self, holder: Holder) -> None:
@@ -307,6 +326,17 @@ def kept_apart(holder: Holder, among: Iterable[H]) -> Iterator[H]:
             continue
         if not (other.is_silent and conflicts.is_left_to_senses(holder, other)):
             yield other
+
+
+def _fence_on(holder: Holder, line: list[complex], room_m: float, may_escape: bool) -> str:
+    """The name of a fence that a robot or its load would pass on a strip; empty for none."""
+    for fence in holder.closed_fences:
+        wide_m = room_m + holder.margin_m + holder.extra_m
+        load = holder.pair.load_floor(holder, line, room_m) if holder.pair else []
+        is_leaving = may_escape and fence.covers(holder.shapes)
+        if fence.is_entered(line, wide_m) if is_leaving else fence.covers([(line, wide_m), *load]):
+            return fence.name
+    return ''
 
 
 def _join(pair: Pair) -> tuple[Holder, Holder]:

@@ -101,6 +101,8 @@ class Feature(enum.IntFlag):
     Also `Task.findings`, `Cargo.is_kept` and `Station.occupants`."""
     KEPT_FACTS = enum.auto()
     """`RobotOrders.control`, the record of a revival, and hand-overs of earlier attempts."""
+    REACH = enum.auto()
+    """`StationConfig.reach`, `SetFloor.in_reach` and `Step.may_stay`."""
 
 
 _ALL = sum(Feature)

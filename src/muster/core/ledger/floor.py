@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from muster.core.floor.messages import UNKNOWN_LEVEL, Hold, Strip
 from muster.core.ledger.commands import ClearFloor, SetFloor, SetRadio, SetVehicle
 from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.reach import note_reach
 from muster.core.ledger.loads.holders import follow_vehicle, note_unloaded
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.section import (
@@ -39,6 +40,7 @@ def set_floor(state: LedgerState, command: SetFloor) -> Applied:
             state.floor[robot] = hold
         elif robot in state.floor and state.floor[robot].is_cleared:
             del state.floor[robot]
+    note_reach(state, command.in_reach or {})
     return Applied()
 
 
@@ -99,6 +101,11 @@ def clear_floor(state: LedgerState, command: ClearFloor) -> Applied:
         note_unloaded(state, command.robot)
     accepted = accept(state, command.request_id, '', cleared)
     return replace(accepted, changes=(*accepted.changes, *released))
+
+
+def recorded_falls(state: LedgerState) -> list[str]:
+    """Return the robots that have fallen, and are neither known to be up nor cleared away."""
+    return [k for k, x in state.floor.items() if x.footprint.is_fallen and not x.is_cleared]
 
 
 def _holds_no_floor(state: LedgerState, robot: str) -> str:
