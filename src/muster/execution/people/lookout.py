@@ -155,8 +155,8 @@ class Lookout:
             if not is_in_way(one.at) or (one.is_hidden and abs(one.at - here) > IN_WAY_M):
                 continue
             # One on the line of sight may be the same person, cut off by the picture's edge.
-            apart = (at for at in others if not geometry.is_within(at, (here, one.at), SAME_M))
-            may_be_cut = one.stands and abs(_bearing_error(one, view)) > ASIDE_RAD
+            apart = [at for at in others if not geometry.is_within(at, (here, one.at), SAME_M)]
+            may_be_cut = apart != others and abs(_bearing_error(one, view)) > ASIDE_RAD
             is_recent = one.unseen_s < UNSEEN_S and not may_be_cut
             if is_recent or any(abs(at - here) < abs(one.at - here) for at in apart):
                 return
