@@ -333,11 +333,11 @@ def is_command_overdue(station: Station, at: float) -> bool:
 def _defined(old: Station | None, config: StationConfig) -> Station:
     if old is not None:
         room = old.room + config.capacity - old.config.capacity
-        return (
-            old
-            if old.config == config
-            else replace(old, config=config).with_stock(old.available, room)
+        new, is_alike = (
+            replace(old, config=config),
+            replace(old.config, reach=config.reach) == config,
         )
+        return new if is_alike else new.with_stock(old.available, room)
     if config.is_reported:
         return Station(config=config, reason='nothing has reported it yet')
     return Station(config=config, state='ready').with_stock(
