@@ -48,7 +48,7 @@ def test_a_new_operation_is_played_and_a_new_step_rule_is_missed(monkeypatch):
         '-m late -s 1 -a sitting_down -i input_silent input_late input_frozen input_other_clock',
         '-m early -s 2 -a queueing making_way -i leave leave_unheard',
         '-m early -s 2 -a dropping machine_cycle -i revive take_control',
-        '-m early -s 1 -a walking_back -i take_control',
+        '-m early -s 1 -a walking_back queueing -i take_control revive',
         '-m late -s 2 -a clean_up dispensing -i revive revive_unheard',
         # The committed source chooses these, so later commits try other pairs.
         pytest.param(

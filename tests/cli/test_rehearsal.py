@@ -38,7 +38,7 @@ HONOURED = {
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
     'again_after_s steps after robot parameters',
     'StepEntry': 'kind stops duration_s parameters timeout_s answer_after_s name once optional '
-    'retries when inputs station command into transfer',
+    'retries when inputs station command into transfer may_stay',
     'ConditionModel': 'step status value equals not_equals above below at_least at_most one_of '
     'exists',
     'RoleEntry': 'name capabilities quantities',

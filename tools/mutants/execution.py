@@ -25,7 +25,7 @@ EXECUTION = (
     Mutant(
         'does not hear of a fall',
         'ros/skills/body.py',
-        'self.posture.is_fallen = message.data',
+        'self.posture.hear_fallen(message.data)',
         'pass',
         ('tests/inputs/test_body_topics.py',),
     ),
