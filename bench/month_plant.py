@@ -78,6 +78,7 @@ class Plant:
         spec = TaskSpec(kind='mission', steps=(step,))
         task_id = member.commit(commands.SubmitTask(member.new_id(), spec, member.now))[0].task_id
         self._reach_first_step(task_id)
+        member.commit(commands.SetFloor({}, {'press': ()}))  # as the traffic controller would
         number = member.ledger.stations['press'].command.number
         answers = member.commit(member.request(types.ReportCommand, 'press', number, 'sent'))
         meanwhile()
