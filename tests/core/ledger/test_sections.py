@@ -61,7 +61,7 @@ STAMPS = {
 ADJUSTED = {
     'tasks': r'\.(state|crew|ready|ended|trouble|failed_by|is_impossible|backup|amended|detail'
     r'|started_at|spec)',
-    'stations': r'\.(state|reason)$',
+    'stations': r'\.(state|reason|in_reach)$',
     'vehicles': r'\.(epoch|order|work)',
     'learned': r'\.own',
     'schedules': r'\.after',
