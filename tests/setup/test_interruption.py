@@ -93,6 +93,7 @@ def test_an_interrupt_ends_the_program_and_the_next_set_up_goes_on(
     assert process.returncode == 128 + number
     assert 'The same command goes on from here' in output
     assert set_ups.programs() == []
+    assert (set_ups.clone.root / 'tidied').read_text()
 
     again = set_ups.start()
     again.communicate(timeout=DEADLINE_S)

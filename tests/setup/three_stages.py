@@ -8,7 +8,7 @@ python three_stages.py CLONE [STAGE]
 
 Each stage's program is a child of a shell, as compilers are children of make. It appends its stage
 and process id to the file `begun`; that of the named stage then waits for a line from the named
-pipe `release`.
+pipe `release`. When it is asked to end, it first tidies up, which outlasts that shell.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from bootstrap.command import Runner
 from bootstrap.setup import set_up
 from bootstrap.stage import Stage
 
-HANG = 'read line < release'
+HANG = 'trap "seq 20000000 | tail -n 1 > tidied; exit 1" TERM; read line < release'
 
 
 def stage(name: str, hang_in: str, *after: str) -> Stage:

@@ -127,12 +127,31 @@ def wait(process: subprocess.Popen[bytes], seconds: float) -> None:
 
 
 def end_with_children(process: subprocess.Popen[bytes]) -> None:
-    """End a program and whatever of its session is still there."""
-    deadline = time.monotonic() + GRACE_S
+    """End a program and all that it started, and return once they are gone.
+
+    A signal is only queued, so a child can outlive the program by as long as it waits for a core.
+    """
     for number in (signal.SIGTERM, signal.SIGKILL):
         try:
             os.killpg(process.pid, number)
         except ProcessLookupError:
             break
-        wait(process, max(0.0, deadline - time.monotonic()))
+        deadline = time.monotonic() + GRACE_S
+        while is_group_running(process.pid) and time.monotonic() < deadline:
+            time.sleep(POLL_S / 10)
     process.wait()
+
+
+def is_group_running(group: int) -> bool:
+    """Whether a process of the group still runs.
+
+    Signal 0 cannot tell, because it also reaches orphans that have ended and are not reaped.
+    """
+    for path in Path('/proc').glob('[0-9]*/stat'):
+        try:
+            state, _, its_group = path.read_bytes().rpartition(b')')[2].split()[:3]
+        except (OSError, ValueError):  # It has just ended.
+            continue
+        if int(its_group) == group and state != b'Z':
+            return True
+    return False
