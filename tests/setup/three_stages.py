@@ -23,11 +23,12 @@ from bootstrap.command import Runner
 from bootstrap.setup import set_up
 from bootstrap.stage import Stage
 
-HANG = 'trap "seq 20000000 | tail -n 1 > tidied; exit 1" TERM; read line < release'
+TIDY = 'trap "seq 3000000 | tail -n 1 > tidied; exit 1" TERM'
+HANG = 'read line < release'
 
 
 def stage(name: str, hang_in: str, *after: str) -> Stage:
-    program = f'echo {name} $$ >> begun; {HANG if name == hang_in else ":"}'
+    program = f'{TIDY}; echo {name} $$ >> begun; {HANG if name == hang_in else ":"}'
 
     def act(clone: Clone, runner: Runner) -> None:
         runner.run(['sh', '-c', f"sh -c '{program}'; exit $?"], clone.root)
