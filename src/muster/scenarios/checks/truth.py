@@ -143,7 +143,8 @@ class Truth:
         self.disturbed_at = -math.inf
         """When any fault or order was last in force."""
         self.failures: Counter[TaskId] = Counter()
-        """The attempts at each task that have failed on a body."""
+        """The attempts at each task that have failed on a body, or whose robot was lost."""
+        self._losses: set[tuple[TaskId, RobotId, float]] = set()
         self.restarts: Counter[TaskId] = Counter()
         """Those that were stopped while a robot was cut off."""
         self._starts = {name: one.pose for name, one in self.bodies.items()}
@@ -164,6 +165,9 @@ class Truth:
         if len(self.watched) < len(self.tasks):
             self.omit('I15 and I16', f'for waiting tasks behind the oldest {MOST_WATCHED}')
         self.advanced_at = {one: self.advanced_at.get(one, self.now) for one in self.tasks}
+        # Only the team sees why the attempt of a vehicle has ended.
+        driven = (one for one in self.watched if one.robot in self.vehicles)
+        self.failures |= Counter({one.id: one.attempt - 1 for one in driven})
         self.crates |= dict.fromkeys(run.terrain.obstacles, self.now)
         before = self.people[-1] if self.people else set()
         self.people.append(set(run.terrain.people.values()))
@@ -185,6 +189,7 @@ class Truth:
                 track.heard_pose, track.heard_at = track.pose, self.now
             else:
                 track.lost_pose = track.heard_pose
+                self._note_loss(name)
         is_starting = run.links.changed_at <= PERIOD_S and self.now < STALLS_S
         if not is_starting and (run.terrain.obstacles or any(x not in ROUTINE for x, _ in facts)):
             self.disturbed_at = self.now
@@ -282,11 +287,19 @@ class Truth:
         """Take the last step of an attempt or an errand."""
         if start.task_id not in self.tasks and last.outcome is not Outcome.STOPPED:
             self.has_failed_errand[robot] = last.outcome is not Outcome.SUCCEEDED
+        self.failures[start.task_id] += last.outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
         if last.outcome is Outcome.ROBOT_FAILED:
-            self.failures[start.task_id] += 1
             self.disturbed_at = self.now  # The robot rests before it bids again.
         elif last.outcome is Outcome.STOPPED and self.subjects(Fact.CUT_OFF):
             self.restarts[start.task_id] += 1
+
+    def _note_loss(self, name: RobotId) -> None:
+        """Count each absence of a body once for each task that it has."""
+        for task in self.watched:
+            loss = task.id, name, self.tracks[name].heard_at
+            if task.is_held and loss not in self._losses and name in self.crew_of(task):
+                self._losses.add(loss)
+                self.failures[task.id] += 1
 
     def _of_robot(self, name: RobotId) -> dict[Fact, bool]:
         body, robot, track = self.bodies[name], self.run.robots[name], self.tracks[name]
