@@ -8,8 +8,6 @@ import math
 import pytest
 from tests.plane import pose
 
-from muster.core.floor.messages import FailingTask
-from muster.core.progress.failures import RepeatedFailures
 from muster.core.progress.headway import Headway
 
 
@@ -84,18 +82,6 @@ def test_idle_time_does_not_count():
     assert headway.seconds(50) == 0
     headway.note('a', pose(0), 0, 60)
     assert (headway.seconds(65), headway.aimed_at) == (5, 60)
-
-
-def test_the_third_failure_on_a_task_is_reported_for_ten_minutes():
-    failures = RepeatedFailures()
-    for task, now in (('a', 0), ('a', 600), ('b', 601), ('a', 1199)):
-        failures.note(task, 'fell', now)
-        assert failures.reported(now) is None
-    failures.note('a', 'x' * 999, 1200)
-    assert (failures.reported(1799), failures.reported(1800)) == (
-        FailingTask('a', 'x' * 160),
-        None,
-    )
 
 
 @pytest.mark.parametrize('step', [0.1, 0.1 + 0.1j, 0.25j, 0.45])

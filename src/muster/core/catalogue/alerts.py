@@ -74,10 +74,11 @@ TEAM_ALERTS = {
         'found` or `muster load removed`',
     ),
     'task_keeps_failing': AlertKind(
-        'A robot has failed three times on a task in a way that uses no retry. It ends with the '
-        'task, or 10 minutes after the last failure',
+        'A task has failed or lost its robot three times without getting further, whether or not '
+        'that has used its retries. The alert ends with the task, when that gets past the step, '
+        'or after 10 minutes of work',
         'Remove the cause that the alert quotes, such as a missing parcel or a dead camera, or '
-        'cancel the task. It is tried again until then',
+        'cancel the task. It is tried again while it has retries',
     ),
     'task_keeps_restarting': AlertKind(
         '[Gaps in the radio](docs/reference/radio.md) have restarted a task three times',

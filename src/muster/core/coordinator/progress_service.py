@@ -22,9 +22,11 @@ from muster.core.floor.walker import Walker
 from muster.core.ledger.hand_over.meetings import awaited_partners
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
+from muster.core.ledger.setbacks import failing_tasks
 from muster.core.progress.alerts import (
     BARRIER_KINDS,
     CODES,
+    KEEPS_RESTARTING,
     Line,
     RobotAlerts,
     about_barrier,
@@ -88,9 +90,12 @@ class ProgressService:
         )
         lines += map(about_barrier, monitor.barriers.known)
         lines += more()
-        if failing := monitor.failing():
-            open_ids = ledger.index.open
-            lines += about_failures({k: x for k, x in failing.items() if x.task_id in open_ids})
+        restarting = {one.subject.name for one in lines if one.code == KEEPS_RESTARTING}
+        lines += about_failures(
+            one
+            for one in (*failing_tasks(ledger, now.node), *monitor.failing())
+            if one.task_id in ledger.index.open and one.task_id not in restarting
+        )
         robots = Robots(
             idle={name for name, one in walkers.items() if one.can_make_room},
             hindered={

@@ -301,10 +301,12 @@ class Obstruction(msgspec.Struct, frozen=True, array_like=True):
 
 
 class FailingTask(msgspec.Struct, frozen=True, array_like=True):
-    """A task on which a robot has failed several times without using a retry."""
+    """A task that has failed several times without getting further."""
 
     task_id: TaskId
     detail: str
+    robots: tuple[RobotId, ...] = ()
+    """On which it has failed; by default the sender."""
 
 
 class FloorReport(msgspec.Struct, frozen=True, array_like=True):

@@ -35,7 +35,7 @@ from muster.core.types import Revive, Step, StepStatus, TaskId, TaskSpec, TaskSt
 _OWN = (
     *('id', 'request_id', 'state', 'submitted_at', 'waits_since', 'awarded_at', 'ended_at'),
     *('robot', 'rank', 'backup', 'award_reason', 'award_cost', 'account', 'auction_account'),
-    *('failures', 'failed_on', 'avoid', 'found_empty', 'done_too'),
+    *('failures', 'failed_on', 'setbacks', 'avoid', 'found_empty', 'done_too'),
     *('revived_as', 'last_job', 'late_steps'),
 )
 """The fields of a task that say nothing about its work. A revival keeps all others."""

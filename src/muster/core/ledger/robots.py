@@ -38,6 +38,7 @@ from muster.core.ledger.section import (
     fields,
     set_field,
 )
+from muster.core.ledger.setbacks import note_loss_at_work
 from muster.core.ledger.state import AFTERLIFE, Applied, Change, KeptWork, LedgerState, RosterEntry
 from muster.core.ledger.work import release_all
 from muster.core.types import Crossing, RobotId, TaskId
@@ -165,7 +166,9 @@ def join(state: LedgerState, command: JoinRobot) -> Applied:
         return Applied()
     changes = [Change('robot_joined', robot=robot, data={'incarnation': command.incarnation})]
     if known is not None and command.incarnation > known.incarnation:
-        changes += release_all(state, robot, f'{robot} has restarted', command.at)
+        reason = f'{robot} has restarted'
+        note_loss_at_work(state, robot, reason)
+        changes += release_all(state, robot, reason, command.at)
         changes += free_all(state, robot)
     has_started = known is None or command.incarnation > known.incarnation
     if state.duty.is_shut_down and has_started:
@@ -263,7 +266,10 @@ def lose(state: LedgerState, command: LoseRobot) -> Applied:
     for task_id, seconds in kept.items():
         detail = f'{robot} may resume it within {seconds:g} s of its last report'
         changes.append(Change('task_kept', task_id, state.tasks[task_id].attempt, robot, detail))
-    changes += release_all(state, robot, f'{robot} is lost: {command.reason}', command.at, kept)
+    reason = f'{robot} is lost: {command.reason}'
+    if not (kept or is_planned):
+        note_loss_at_work(state, robot, reason)
+    changes += release_all(state, robot, reason, command.at, kept)
     return Applied((*changes, *free_all(state, robot, keeps_tools=bool(kept))))
 
 

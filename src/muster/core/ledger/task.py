@@ -27,6 +27,9 @@ ATTEMPTS_PER_ORDER = 1000
 """A group gives a task back before it has used up so many. Three levels of groups fit into the
 32 bits that an attempt has in messages to bodies."""
 
+REPORTED_FAILURES = 3
+"""Failures without progress after which operators hear of a task."""
+
 RESTORED = 'it was open in the backup from which the team was restored, and may have been done'
 """The detail of such a task until an operator resumes it."""
 
@@ -77,6 +80,18 @@ class LastJob(msgspec.Struct, frozen=True):
     aboard: dict[int, str] = {}
 
 
+class Setbacks(msgspec.Struct, frozen=True):
+    """The attempts of a task that have failed since it last got further."""
+
+    count: int
+    step: int
+    """The furthest at which one has failed."""
+    attempt: int
+    """The newest of them."""
+    robots: tuple[RobotId, ...]
+    detail: str
+
+
 class Task(msgspec.Struct, frozen=True, kw_only=True):
     """One task. Times are node-clock seconds as stamped by the leader of the moment; 0 = never."""
 
@@ -121,6 +136,8 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     failures: int = 0
     failed_on: tuple[RobotId, ...] = ()
     """Robots whose attempt failed: others are preferred next time."""
+    setbacks: Setbacks | msgspec.UnsetType = msgspec.UNSET
+    """Unlike `failures`, these include the failures and losses of its robots."""
     detail: str = ''
     submitted_at: float = 0.0
     awarded_at: float = 0.0
@@ -164,6 +181,12 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     def revision(self) -> str:
         """Identifies what is asked for, including a change that waits for robots to stop."""
         return revision_of(self.amended or self.spec)
+
+    @property
+    def keeps_failing(self) -> bool:
+        """It has failed again and again, and has not got past that step since."""
+        setbacks, step = self.setbacks, self.progress.step if self.progress else 0
+        return bool(setbacks and setbacks.count >= REPORTED_FAILURES and step <= setbacks.step)
 
     @property
     def newest_auction(self) -> bytes:

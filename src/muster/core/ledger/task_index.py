@@ -28,6 +28,8 @@ OWN, URGENT, TIMED, RESTORED = 'own', 'urgent', 'timed', 'restored'
 """A task is the team's own; has a high priority; has a deadline; may have been done."""
 HAND_OVER, LOADED, TOGETHER = 'hand_over', 'loaded', 'together'
 """A task is a part of a hand-over; has reports of loads; may take several robots at once."""
+FAILING = 'failing'
+"""See `Task.keeps_failing`."""
 UNDONE = (TaskState.FAILED, TaskState.CANCELLED)
 
 Age: TypeAlias = tuple[int, TaskId]
@@ -82,7 +84,7 @@ class TaskIndex:
             is_linked = spec.predecessors or spec.starts_with or spec.requester == TEAM
             is_pressing = spec.deadline_s or spec.priority >= HIGH_PRIORITY
             is_special = task.is_interrupted or task.loads or task.group or spec.robots_needed > 1
-            if is_linked or is_pressing or is_special or spec.labels:
+            if is_linked or is_pressing or is_special or spec.labels or task.setbacks:
                 self._mark(task)
             if task.state is TaskState.PENDING and not (task.is_interrupted or is_withheld):
                 self._queue(task)
@@ -213,6 +215,8 @@ def _marks(task: Task) -> Iterator[str]:
         yield TOGETHER
     if task.may_have_been_done:
         yield RESTORED
+    if task.keeps_failing:
+        yield FAILING
     for name in (SCHEDULE, CLEANUP_OF):
         if name in spec.labels:
             yield f'{name}={spec.labels[name]}'

@@ -27,6 +27,7 @@ from muster.core.ledger.commands import (
     TradeTasks,
 )
 from muster.core.ledger.missions import finish_step, needs_team_ledger, next_attempt
+from muster.core.ledger.setbacks import note_setback
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task, wants_credit
 from muster.core.types import Outcome, RobotId, TaskId, TaskState
@@ -140,6 +141,8 @@ def end(state: LedgerState, command: EndTask) -> Applied:
     if not trouble and len(task.crew) == 1 and task.amended is None:
         # Whatever it was to stop for, the task was done before it could.
         task = state.move(task, task.state, trouble='')
+    if command.outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED):
+        task = note_setback(state, task, command.robot, trouble)
     if command.found_empty:
         task = state.move(task, task.state, found_empty=command.found_empty)
     ended = []

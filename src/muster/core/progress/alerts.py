@@ -10,7 +10,7 @@ silence from its election.
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from muster.core.alerts import MOST_NAMED, TEAM, Cause, Condition, Facts, Subject
@@ -180,13 +180,12 @@ def about_barrier(barrier: Barrier) -> Line:
     return Line('floor_blocked', text, subject=subject, where=where)
 
 
-def about_failures(failing: Mapping[RobotId, FailingTask]) -> Iterator[Line]:
-    """One line for each task that robots keep failing."""
-    for task_id in sorted({one.task_id for one in failing.values()}):
-        robots = sorted(name for name, one in failing.items() if one.task_id == task_id)
+def about_failures(failing: Iterable[FailingTask]) -> Iterator[Line]:
+    """One line for each task that keeps failing, from the last word on it."""
+    for task_id, one in sorted({x.task_id: x for x in failing}.items()):
         text = (
-            f'{task_id} keeps failing on {", ".join(robots[:MOST_NAMED])}: '
-            f'{failing[robots[0]].detail}; remove the cause, or cancel the task'
+            f'{task_id} keeps failing on {", ".join(one.robots[:MOST_NAMED])}: {one.detail}; '
+            'remove the cause, or cancel the task'
         )
         cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
         yield Line(KEEPS_FAILING, text, (cancel,), subject=Subject('task', task_id))

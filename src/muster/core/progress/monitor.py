@@ -198,9 +198,13 @@ class ProgressMonitor:
             obstructions=self._blocking,
         )
 
-    def failing(self) -> dict[RobotId, FailingTask]:
-        """The task on which each robot keeps failing, for those that have one."""
-        return {name: one.failing for name, one in self._reports.items() if one.failing}
+    def failing(self) -> list[FailingTask]:
+        """The tasks that keep failing, as far as the robots that are heard know."""
+        return [
+            replace(one.failing, robots=one.failing.robots or (name,))
+            for name, one in sorted(self._reports.items())
+            if one.failing and name in self.walkers and not self.walkers[name].is_silent
+        ]
 
     def is_unhindered(self, robot: RobotId) -> bool:
         """Whether a robot is heard, and can move."""

@@ -218,7 +218,7 @@ class Backlog:
                 reason = self._state.reason_if_blocked(task.id, now.work)
             reason = reason or self._reason_to_hand_on(task)
             if reason:
-                self.give_back(task, Outcome.STOPPED, reason, now)
+                self.give_back(task, reason, now)
                 continue
             unable = (
                 rests
@@ -226,7 +226,7 @@ class Backlog:
                 or self._state.planner.shortcoming(self._state.report, task)
             )
             if unable:
-                self.give_back(task, Outcome.ROBOT_FAILED, unable, now)
+                self.give_back(task, unable, now)
             elif is_nominal and not (task.spec.deadline_s or task.spec.predecessors or task.cargo):
                 self._sound[task.id] = task
 
@@ -265,8 +265,10 @@ class Backlog:
         is_for_others = any(not shortcoming(team, other, task.spec, 0) for other in others)
         return reason if is_for_others or self._config.levels else ''
 
-    def give_back(self, task: Task, outcome: Outcome, reason: str, now: Instant) -> None:
+    def give_back(self, task: Task, reason: str, now: Instant) -> None:
+        """End an attempt that has not begun, which is no failure of the task."""
         if not task.trouble:
             self._state.returns.gave_back(task.id, task.attempt, now.work)
             self._heartbeats.hurry()
-        self._state.claims.make(EndTask(task.id, task.attempt, self._config.me, outcome, reason))
+        end = EndTask(task.id, task.attempt, self._config.me, Outcome.STOPPED, reason)
+        self._state.claims.make(end)

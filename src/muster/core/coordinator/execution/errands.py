@@ -141,7 +141,7 @@ class Errands:
         able = [task for task in willing if not self.state.charging.reason_to_wait(task)]
         for task in willing:
             if task.has_set_out and task not in able:
-                self.backlog.give_back(task, Outcome.ROBOT_FAILED, TOO_WEAK, now)
+                self.backlog.give_back(task, TOO_WEAK, now)
         has_promised = any(map(self.backlog.is_ready, willing))
         together = next_together(self._ledger, willing)
         if (
@@ -149,7 +149,7 @@ class Errands:
             and together not in able
             and (has_promised or not self.state.charging.could_help(together))
         ):
-            self.backlog.give_back(together, Outcome.ROBOT_FAILED, TOO_WEAK, now)
+            self.backlog.give_back(together, TOO_WEAK, now)
         if self.state.is_present():
             able = self.tools.equipped(able, running, has_promised)
         if self._ledger.duty.orders_of(self._config.me).is_in_order and not together:

@@ -93,7 +93,7 @@ class FloorLiaison:
     def with_progress(self, report: FloorReport, now: float) -> FloorReport:
         """Add to a report what the monitor of progress is to know at a work time."""
         stall = self._performer.waiting.stall(report.can_make_room, now)
-        failing = self._performer.waiting.failures.reported(now)
+        failing = self._performer.failing_task
         if stall is None and failing is None and not self._config.obstructions.all:
             return report
         known = tuple(one.robot for one in self._config.obstructions.all)

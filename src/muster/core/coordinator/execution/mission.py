@@ -23,6 +23,7 @@ from muster.core.coordinator.planning.meeting_spots import step_for_body
 from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import NoteStep
+from muster.core.ledger.task import REPORTED_FAILURES
 from muster.core.loads import takes_from_hands
 from muster.core.missions import (
     CUT_SHORT,
@@ -67,7 +68,7 @@ class MissionRun:
         self._waits_since: float | None = None
         self._action: Step | None = None
         """The current step as the ledger has resolved it, if it has."""
-        self._failures = 0
+        self._failures, self._last_failure = 0, ''
         self._repeat = 0
         """With which the current step begins, if the body was driven before it."""
         self._worked_s, self._ticked_at = 0.0, 0.0
@@ -274,6 +275,12 @@ class MissionRun:
             return step.optional and not (self._has_timed_out or self.running.is_suspended)
         return step.optional or self._may_retry(event)
 
+    @property
+    def repeated_failure(self) -> str:
+        """Why the current step has failed again and again; empty if it has not."""
+        is_repeated = self._failures >= REPORTED_FAILURES
+        return f'{self._words()}: {self._last_failure}' if is_repeated else ''
+
     def _may_retry(self, event: SkillEnded) -> bool:
         return self._failures < self._current().retries and not event.is_impossible
 
@@ -306,7 +313,7 @@ class MissionRun:
         if self.recovers_from(event):
             if not self._may_retry(event):
                 return self._pass_failure(event.detail, event.result)
-            self._failures += 1
+            self._failures, self._last_failure = self._failures + 1, event.detail
             return None
         detail = f'{self._words()}: {event.detail}'
         return msgspec.structs.replace(event, detail=detail, result=result)

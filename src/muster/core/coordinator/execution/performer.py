@@ -41,12 +41,14 @@ from muster.core.coordinator.leaderless.alone_prices import price_alone
 from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.peers.suspension import LAPSED
 from muster.core.coordinator.planning.file_check import file_digests, with_site
+from muster.core.floor.messages import FailingTask
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
     BeginTask,
     DescribeRobot,
     EndTask,
 )
+from muster.core.ledger.setbacks import MOST_CHARACTERS, failing_tasks
 from muster.core.ledger.state import TOOL
 from muster.core.ledger.task import Task
 from muster.core.membership.lease import AuthorityLease
@@ -273,8 +275,6 @@ class Performer:
         self.state.rest.ended(outcome, now)
         if outcome is Outcome.STOPPED and (running.is_suspended or not self.state.has_lease):
             self.state.suspension.count_restart(event.task_id)
-        if outcome is Outcome.ROBOT_FAILED:
-            self.waiting.failures.note(event.task_id, detail, now)
         if outcome is not Outcome.SUCCEEDED:
             self._unloading.ended_early(running, now)
         if running.is_alone:
@@ -291,6 +291,15 @@ class Performer:
                 found_empty=running.found_empty or msgspec.UNSET,
             )
             self.state.claims.make(end)
+
+    @property
+    def failing_task(self) -> FailingTask | None:
+        """A task that keeps failing, of which the team's ledger may not know."""
+        me, mission = self._config.me, self._errands.mission
+        if mission is not None and (detail := mission.repeated_failure):
+            return FailingTask(mission.running.task_id, detail[:MOST_CHARACTERS], (me,))
+        own = failing_tasks(self._replica.ledger, self._time.now.node)
+        return min(own, key=lambda one: me not in one.robots, default=None)
 
     @property
     def awaits_grant(self) -> bool:

@@ -19,7 +19,6 @@ from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.planning.blocked_routes import wait_for_route
 from muster.core.floor.messages import FloorGrant, Immobility, Stall, Strip
 from muster.core.ledger.state import DOCK, TOOL, ZONE
-from muster.core.progress.failures import RepeatedFailures
 from muster.core.progress.headway import STRIDE_M, Headway
 from muster.core.progress.monitor import IN_TRAFFIC, PERIOD_S
 from muster.core.progress.obstructions import wait_for
@@ -51,7 +50,6 @@ class Waiting:
         self.wait: Wait | None = None
         self.body = BodySensed(state.report)
         """The body's newest report."""
-        self.failures = RepeatedFailures()
         self._config, self._replica, self._state = config, replica, state
         self._departure, self._errands = departure, errands
         self._failed: dict[Errand | None, Wait] = {}

@@ -454,7 +454,8 @@ def _ended(task: Task) -> News:
     if task.state is TaskState.DONE:
         end = Stage.ENDED, Outcome.SUCCEEDED, task.detail
         return News(task.id, task.order, *end, result=task.result)
-    outcome = Outcome.TASK_FAILED if task.failures else Outcome.STOPPED
+    outcome = Outcome.ROBOT_FAILED if task.setbacks else Outcome.STOPPED
+    outcome = Outcome.TASK_FAILED if task.failures else outcome
     return News(
         task.id,
         task.order,
