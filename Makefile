@@ -121,8 +121,8 @@ type: ready ## Types
 
 bench: ready ## Each benchmark, with a table at its end (BENCH_ARGS)
 	@$(BIN)/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps \
-		--no-build-isolation -r requirements/bench.txt || \
-		echo 'What is compared with PySyncObj will not be measured: it could not be installed.' >&2
+		-r requirements/bench.txt || \
+		echo 'What needs PySyncObj or pyrvo will not be measured: they could not be installed.' >&2
 	@{ test -x $(SOLVERS)/bin/python || $(BIN)/python -m venv $(SOLVERS); } && \
 		$(SOLVERS)/bin/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps \
 		-r requirements/solvers.txt || \
