@@ -144,7 +144,7 @@ class Truth:
         """When any fault or order was last in force."""
         self.failures: Counter[TaskId] = Counter()
         """The attempts at each task that have failed on a body, or whose robot was lost."""
-        self._losses: set[tuple[TaskId, RobotId, float]] = set()
+        self._losses: set[tuple[TaskId, int, RobotId, float]] = set()
         self.restarts: Counter[TaskId] = Counter()
         """Those that were stopped while a robot was cut off."""
         self._starts = {name: one.pose for name, one in self.bodies.items()}
@@ -294,9 +294,11 @@ class Truth:
             self.restarts[start.task_id] += 1
 
     def _note_loss(self, name: RobotId) -> None:
-        """Count each absence of a body once for each task that it has."""
+        """Count each absence of a body once for each attempt that it has."""
+        work = self.bodies[name].work if name in self.bodies else None
         for task in self.watched:
-            loss = task.id, name, self.tracks[name].heard_at
+            attempt = work.attempt if work and work.task_id == task.id else task.attempt
+            loss = task.id, attempt, name, self.tracks[name].heard_at
             if task.is_held and loss not in self._losses and name in self.crew_of(task):
                 self._losses.add(loss)
                 self.failures[task.id] += 1
