@@ -93,7 +93,7 @@ class ProgressService:
         restarting = {one.subject.name for one in lines if one.code == KEEPS_RESTARTING}
         lines += about_failures(
             one
-            for one in (*failing_tasks(ledger, now.node), *monitor.failing())
+            for one in (*monitor.failing(), *failing_tasks(ledger, now.node))
             if one.task_id in ledger.index.open and one.task_id not in restarting
         )
         robots = Robots(

@@ -454,14 +454,16 @@ def _ended(task: Task) -> News:
     if task.state is TaskState.DONE:
         end = Stage.ENDED, Outcome.SUCCEEDED, task.detail
         return News(task.id, task.order, *end, result=task.result)
-    outcome = Outcome.ROBOT_FAILED if task.setbacks else Outcome.STOPPED
-    outcome = Outcome.TASK_FAILED if task.failures else outcome
+    outcome, detail = Outcome.TASK_FAILED if task.failures else Outcome.STOPPED, task.detail
+    if task.setbacks and not task.failures:
+        cause = task.setbacks.detail
+        outcome, detail = Outcome.ROBOT_FAILED, detail if cause in detail else f'{cause}; {detail}'
     return News(
         task.id,
         task.order,
         Stage.ENDED,
         outcome,
-        task.detail,
+        detail,
         task.failures,
         task.is_impossible,
         task.result,
