@@ -3,6 +3,7 @@
 
 """No feature escapes the generator of shifts, and a sweep steers towards the pairs it lacks."""
 
+import itertools
 import typing
 
 import pytest
@@ -92,6 +93,18 @@ def test_every_field_of_the_files_is_either_drawn_or_exempt(drafts):
 def test_a_full_sweep_draws_every_feature_and_every_operation(drafts):
     assert {name for one in drafts for name in one.shift.features} == {*FEATURES}
     assert {x.operation for one in drafts for x in one.shift.events} >= {*OPERATIONS, 'estop'}
+
+
+def test_every_operation_is_drawn_within_3_s_of_a_fall_a_silence_and_a_restart():
+    wanted = {*itertools.product(OPERATIONS, ('torque_loss', 'partition', 'process_kill'))}
+    seeds = (x for x in range(4000) if 'requests amid trouble' in features_of(x))
+    for events in (Draft(seed, None, 15.0).shift.events for seed in seeds):
+        for fault, request in itertools.product(events, events):
+            if fault.when is None and abs(fault.at - request.at) <= 3:
+                wanted.discard((request.operation, fault.arguments.get('failure')))
+        if not wanted:
+            break
+    assert not wanted
 
 
 def test_a_full_sweep_draws_transfers_and_hand_overs(drafts):

@@ -393,3 +393,15 @@ stops of both kinds:  # The release of all leaves one robot stopped, until an al
     - {at: {any: [4, 9]}, request: estop, robot: $robot}
     - {at: 6.5, request: estop}
     - {at: 12, request: release_estop}
+requests amid trouble:  # They reach a robot just before or after it falls, falls silent or restarts.
+  is_drawn_apart: true
+  share: 0.25
+  shows: [falls, messages cut, crashes]
+  events:
+    - any:
+        - {at: 7, failure: torque_loss, robot: robot_1, duration_s: {any: [0, 4]}}
+        - {at: 7, failure: partition, robot: robot_1, duration_s: {any: [5, 15]}}
+        - {at: 7, failure: process_kill, robot: robot_1}
+    - {at: {any: [5, 6.5, 7]}, request: $operation, robot: robot_1}
+    - {at: {any: [6.5, 7, 7.5]}, request: $operation, robot: robot_1}
+    - {at: {any: [7.5, 8.5, 10]}, request: $operation, robot: robot_1}

@@ -15,7 +15,8 @@ A seed draws these parts.
   lifts, disks and vehicles fail. A robot's fault waits up to 20 s for a drawn moment, such as a
   lift ride.
 - Requests: Stops, drills, shutdowns, renames, clock corrections, and every row of the table of
-  operations. The team may refuse them, as it does all about roll-outs.
+  operations. Some come within 3 s of a fall, a silence or a restart of their robot. The team may
+  refuse them, as it does all about roll-outs.
 - Operator: Comes 2 to 25 s after an alert, repairs or removes what it names, and presses its
   buttons.
 
@@ -137,6 +138,8 @@ class Draft:
             if operation in OPERATIONS:
                 names = self._robots, self._squads, self._world['lanes']
                 subjects = Subjects(*names, self._next_task, DATE_S)
+                if 'robot' not in OPERATIONS[operation].arguments:
+                    given.pop('robot', None)
                 given = draw_arguments(self._rng, OPERATIONS[operation], subjects) | given
         return event | {'arguments': given.get('arguments', given)}
 
