@@ -107,7 +107,7 @@ def g1_figures(seeds: Sequence[int]) -> dict[str, float]:
         seconds = walk.play().seconds or 1e9
     return {
         'touched_unseen_with_lidar': touched,
-        'g1_time_vs_all_seeing': seconds / all_seeing_s(0.0),
+        'g1_time_vs_all_seeing': seconds / all_seeing_s(rigs[0].separation_m),
         'cloud_cores': sum(spent_s) / walk.now,
     }
 

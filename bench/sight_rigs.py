@@ -116,9 +116,10 @@ def with_ranges(rig: Rig) -> Rig:
 
 
 def as_g1(rig: Rig) -> Rig:
-    """The same people and detector, with the sound sensors of a G1."""
+    """The same people and detector, with the sound sensors of a G1, and without a separation."""
     camera = {'mount': 'g1', 'lens': 'usual', 'head': 'fixed', 'failure': ''}
-    return replace(rig, **camera, separation_m=0.0, ranges='g1', range_failure='')
+    people = None if rig.separation_m is None else 0.0
+    return replace(rig, **camera, separation_m=people, ranges='g1', range_failure='')
 
 
 def camera_pose(rig: Rig, now: float, walks: float, failure: str = '') -> Any:

@@ -72,7 +72,7 @@ def restarted(tmp_path):
         robot.start()
         robot.body.ranges.expect_again('scan', f'delete {tmp_path}')
         assert robot.stops(0) and str(tmp_path) in robot.alerts['sensor_failed']
-        robot.drivers['scan'] = lambda: scan(math.inf)
+        robot.drivers['scan'] = lambda: scan(math.inf, degrees=15)
         assert robot.walks()
 
 

@@ -11,7 +11,7 @@ from bench.sight_ranges import END, ROOM, Lidar, box, d435, livox, mounted, scan
 from tests.inputs import lone_robot as lone
 from tests.inputs.lone_robot import lone_robot
 
-from muster.core.floor.people import CREEP_SPEED
+from muster.core.floor.people import CREEP_SPEED, PeopleConfig
 from muster.execution import locating
 from muster.execution.skills import Twist2D
 from muster.runtime.files.world_file import World
@@ -225,3 +225,15 @@ def test_a_cloud_shows_where_somebody_stands():
         floor = robot.body.ranges.scanned
         assert floor.watches_way and floor.is_clear(1 + 0j) and floor.is_clear(2j)
         assert not (floor.is_clear(1.9 + 0j) or floor.is_clear(3 + 0j))
+
+
+@pytest.mark.parametrize('people', [None, PeopleConfig()], ids=['no section', 'no source'])
+@pytest.mark.parametrize('make', [scanner, lambda: livox(rays=4000)], ids=['scan', 'cloud'])
+def test_a_lidar_alone_lets_somebody_who_crosses_go_first(make, people):
+    with lone_robot(people=people) as robot:
+        make().fit(robot, things := [None, (6, -9, 0, 6.2, 9, 3)])
+        for y in np.arange(-4.5, 2, 0.1):
+            things[0] = box(1.83, 1.8, 0.34, 0.34, y)
+            has_walked = robot.walked(0.1) > 0
+            assert not has_walked or abs(complex(2, y) - robot.at) > 0.55
+        assert robot.walks()

@@ -11,6 +11,7 @@ from bench.sight_ranges import END, ROOM, Lidar, box, d435, livox, mounted, scan
 from tests.inputs.lone_robot import lone_robot
 from tests.inputs.test_free_floor import GUTTER, in_world
 
+from muster.core.floor.people import CREEP_SPEED
 from muster.execution.skills import Twist2D
 
 BACK = ROOM[2]
@@ -68,7 +69,55 @@ def test_two_slow_drivers_are_not_taken_for_one_that_restarts():
         assert robot.stops() and robot.flaw
 
 
-@pytest.mark.parametrize('degrees', [60, 180])
+def without_names(robot, *rates_hz):
+    """Cameras in one frame, each of which sends while its rate is in the list that is returned."""
+    rates_hz, ranges = list(rates_hz), robot.body.ranges
+    ranges.topics['points'].unnamed_publishers = len(rates_hz)
+    sensor = Lidar(d435().mount, 'one', rays=200, view_deg=(43, -29, 29)).fit(robot, [])
+
+    def send(ranges):
+        step = round(robot.now * 10)
+        for _ in range(sum(step * x // 10 - (step - 1) * x // 10 for x in rates_hz)):
+            sensor.send(ranges)
+
+    robot.drivers['one'], robot.wish = lambda: send, Twist2D()
+    robot.walked(3)
+    return rates_hz
+
+
+@pytest.mark.parametrize('rates', [(10, 10), (30, 10), (15, 5)])
+def test_the_rate_tells_that_one_of_two_drivers_without_names_is_silent(rates):
+    with lone_robot() as robot:
+        sending = without_names(robot, *rates)
+        assert not robot.flaw
+        sending.pop()
+        robot.walked(2)
+        assert 'points' in robot.flaw
+        sending.append(rates[1])
+        robot.walked(1.2)
+        assert not robot.flaw
+
+
+def test_a_short_delay_of_all_drivers_is_not_the_silence_of_one():
+    with lone_robot() as robot:
+        sending = without_names(robot, 10, 10)
+        for rates, steps in (((), 5), ((10, 10), 15)):
+            sending[:] = rates
+            for _ in range(steps):
+                robot.walked(0.1)
+                assert not robot.flaw
+
+
+def test_a_single_driver_may_slow_down_also_after_a_restart():
+    with lone_robot() as robot:
+        sending = without_names(robot, 20)
+        for publishers, sending[0] in ((2, 20), (1, 10)):
+            robot.body.ranges.topics['points'].unnamed_publishers = publishers
+            robot.walked(2.5)
+        assert not robot.flaw
+
+
+@pytest.mark.parametrize('degrees', [60, 180, 250, 330])
 @pytest.mark.parametrize(
     'make',
     [livox, lambda: in_base_frame(livox(), 'a'), lambda: Lidar(mounted(z=1.3), 'upright')],
@@ -98,6 +147,15 @@ def test_a_camera_does_not_hide_that_a_scanner_is_covered(monkeypatch, no_return
         assert robot.walks()
 
 
+class Optical(Lidar):
+    """Its frame has z ahead, and y down."""
+
+    def cast(self, bearings, elevations):
+        mount, rays, metres = super().cast(bearings, elevations)
+        turn = mounted(roll=-math.pi / 2, yaw=-math.pi / 2)
+        return mount @ turn, rays @ turn[:3, :3], metres
+
+
 def masked(sensor):
     sensor.cover(100)
     return sensor
@@ -106,12 +164,19 @@ def masked(sensor):
 @pytest.mark.parametrize(
     'make',
     [
-        lambda: in_base_frame(Lidar(mounted(z=1, yaw=math.pi), '', view_deg=(55, -29, 29)), 'a'),
+        lambda: Lidar(mounted(z=1, yaw=math.pi), 'back', view_deg=(55, -29, 29)),
+        lambda: Optical(mounted(z=1, yaw=math.pi), 'back', view_deg=(55, -29, 29)),
         lambda: masked(Lidar(mounted(-0.2, z=1, roll=math.pi), 'back')),
         lambda: masked(scanner(mount=mounted(-0.2, z=0.3), no_return=math.nan)),
         lambda: scanner(no_return=math.nan),
     ],
-    ids=['camera that looks back', 'lidar on the back', 'scanner on the back', 'NaN is open'],
+    ids=[
+        'camera that looks back',
+        'optical frame',
+        'lidar on the back',
+        'scanner on the back',
+        'NaN is open',
+    ],
 )
 def test_a_sound_sensor_that_shows_nothing_ahead_stops_no_robot_with_a_camera(monkeypatch, make):
     in_world(monkeypatch, bounds=(-9, -9, 30, 9))
@@ -137,7 +202,7 @@ def test_a_cover_that_comes_slowly_stops_the_robot(things):
 def test_walls_that_emerge_from_a_cover_give_it_away(degrees):
     with lone_robot() as robot:
         (sensor := scanner().fit(robot, [*ROOM, box(4)])).cover(degrees)
-        assert robot.walked(8) < 2.3 and robot.stops(0) and robot.alerts['sensor_failed']
+        assert robot.walked(16) < 2.3 and robot.stops(0) and robot.alerts['sensor_failed']
         sensor.is_covered = None
         assert robot.walked(2) > 0.5
 
@@ -150,6 +215,21 @@ def test_a_turn_gives_away_a_cover_that_was_there_from_the_start():
             robot.walked(3.5)
         robot.wish = Twist2D(0.5)
         assert robot.stops(0)
+
+
+@pytest.mark.parametrize('is_covered', [False, True])
+def test_beams_that_have_never_had_a_return_free_no_floor(monkeypatch, is_covered):
+    in_world(monkeypatch, bounds=(-30, -30, 30, 30))
+    with lone_robot() as robot:
+        sensor = scanner().fit(robot, [BACK])
+        if is_covered:
+            sensor.cover(100)
+        robot.walked(0.1)
+        assert robot.walked(2) == pytest.approx(2 * CREEP_SPEED) and not robot.alerts
+        robot.wish = Twist2D(wz=math.tau / 7)
+        robot.walked(7)
+        robot.wish = Twist2D(0.5)
+        assert robot.stops(0) if is_covered else robot.walks()
 
 
 @pytest.mark.parametrize('speed', [0.2, 1.2])

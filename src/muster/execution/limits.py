@@ -259,13 +259,15 @@ def _free_floor(step: SkillStep, situation: Situation) -> Limited:
 
 def _seen_floor(step: SkillStep, situation: Situation) -> Limited:
     """This row comes last, so that no other slows a creeping body to less than it can walk."""
-    if (seen := situation.view.seen_floor) is None:
-        return step, ''
-    if situation.parts.people is None:
-        step = _short_of_people(step, SensedPeople(seen.people, seen.age_s), situation)
+    view, seen = situation.view, situation.view.seen_floor
+    if (seen or view.ranges) and (situation.parts.people is None or view.people is None):
+        people = SensedPeople(seen.people, seen.age_s) if seen else SensedPeople()
+        step = _short_of_people(step, people, situation)
+    if seen is None:
+        return step, 'its range sensors show somebody who walks'
     if not ((command := step.command).vx or command.vy):
         return step, 'its camera shows somebody in its way'
-    if speed := seen_speed(command, situation.view.pose, seen, situation.parts.body):
+    if speed := seen_speed(command, view.pose, seen, situation.parts.body):
         return no_faster_than(step, speed), 'it has not seen the floor on which it would stop'
     situation.lacks_view = True
     return no_faster_than(step, 0.0).waiting(NO_VIEW), 'its camera shows no floor ahead'

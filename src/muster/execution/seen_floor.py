@@ -130,9 +130,6 @@ class SeenFloor:
     """Every camera has looked elsewhere for longer than a glance."""
     scanned: ScannedFloor | None = None
     """The floor that a laser scanner shows besides."""
-    walkers: tuple[Pose2D, ...] = ()
-    """Those who walk in that scan. `people` has them where they were at the last picture."""
-    scan_age_s: float = 0.0
 
 
 @dataclass(frozen=True)

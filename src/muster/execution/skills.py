@@ -86,6 +86,8 @@ class Ranges:
     """Points that have left the field of view, in the same form."""
     floor: ShownFloor | None = None
     """The floor that they have shown free."""
+    walkers: SensedPeople | None = None
+    """Whatever walks in the newest reading and may be a person, unless a driver reports it."""
 
 
 @dataclass(frozen=True)

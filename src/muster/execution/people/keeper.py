@@ -114,10 +114,9 @@ class PeopleKeeper:
         stops_m = self._body.stopping_m(view.top_speed)
         metres = max(team.separation_m, self._rules.separation_m(view.pose, stops_m))
         degrees, self._has_camera = team.view_deg, view.seen_floor is not None
-        walkers = SensedPeople()
+        walkers = (view.ranges and view.ranges.walkers) or SensedPeople()
         if (seen := view.seen_floor) is not None:
             degrees = min(degrees, max(math.degrees(seen.width_rad), LEAST_VIEW_DEG))
-            walkers = SensedPeople(seen.walkers, seen.scan_age_s)
         self._walkers.update(walkers, now)
         self._scan_age_s = walkers.age_s
         if (metres, degrees) != (self._config.separation_m, self._config.view_deg):

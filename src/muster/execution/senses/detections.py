@@ -12,7 +12,7 @@ So is each driver on a topic, where its identity is known. One of `people` has t
 team file states.
 
 A laser scan adds to the floor that cameras have shown, and stands in for them while a load hides
-the way. Whatever walks in it counts among their people.
+the way. Whatever walks in it is followed on every robot, and may count among a camera's people.
 """
 
 from __future__ import annotations
@@ -44,6 +44,7 @@ from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.senders import Sender, Senders
 from muster.execution.senses.walkers import Walkers
 from muster.execution.skills import CAMERA, SensedPeople, Sight
+from muster.runtime.files.floor import Floor
 
 WATCHED = (NEIGHBOURS, PEOPLE, OBJECTS, IS_HOLDING, CAMERA)
 SAME_BODY_M = 0.25
@@ -140,18 +141,25 @@ class Detections:
         if self._driver is not None and not watch.is_expected and watch.has_paused(now):
             self._remember(self._bodies[PEOPLE], 0.0)  # Its silence says that nothing has changed.
 
-    def take_scan(self, scanned: ScannedFloor | None, is_loaded: bool) -> None:
+    def take_scan(
+        self, scanned: ScannedFloor | None, walls: Floor | None, is_loaded: bool
+    ) -> None:
         """Take the floor that a laser scanner shows now, and whether the hands hold a load."""
         self._scanned, self._is_loaded = scanned, is_loaded
-        self._walkers.hear(scanned if self._heeds_walkers else None, self._around.walls)
+        self._walkers.hear(scanned, walls)
+
+    def walkers(self) -> SensedPeople | None:
+        """Those in the newest scan, if there is one."""
+        if self._scanned is None:
+            return None
+        now = self._setup.time()
+        return SensedPeople(self._walkers_at(now), now - self._scanned.taken_at)
 
     @property
-    def _heeds_walkers(self) -> bool:
+    def _are_walkers_people(self) -> bool:
         """They include teammates, from whom a separation would leave no room to work."""
-        return (
-            bool(self._cameras)
-            and self._tells_people
-            and not (self.watches[PEOPLE].is_expected or self._around.people.separation_m)
+        return self._tells_people and not (
+            self.watches[PEOPLE].is_expected or self._around.people.separation_m
         )
 
     def forget(self) -> None:
@@ -259,14 +267,16 @@ class Detections:
             reading = dataclasses.replace(reading, people=nearer)
         others = self._bodies.get(NEIGHBOURS, ())
         camera.hear(reading, robot, now - watch.age_s, self._around, others, self._scanned)
-        self._walking = self._walkers_at(now - watch.age_s)
+        self._walking = self._walkers_at(now - watch.age_s) if self._are_walkers_people else ()
         self._bodies[
             name
         ] = ()  # It was heard. Where its people are depends on where the robot is.
 
     def _walkers_at(self, time_s: float) -> tuple[Pose2D, ...]:
-        """Those in the scan of a time, except the bodies that `NEIGHBOURS` reports."""
+        """Those in the scan of a time, except the neighbours and people that drivers report."""
         others, level = self._bodies.get(NEIGHBOURS, ()), self._odometry.pose.level
+        if self._tells_people and self.watches[PEOPLE].is_expected:
+            others += self._bodies.get(PEOPLE, ())
         poses = (Pose2D(at.real, at.imag, 0.0, level) for at in self._walkers.places(time_s))
         return tuple(x for x in poses if all(separation(x, y) > 2 * SAME_BODY_M for y in others))
 
@@ -405,8 +415,7 @@ class Detections:
         age_s = max((now - one.taken_at for one in newest), default=0.0)
         is_away = all(now - one.averted_since > GLANCE_S for one in cameras)
         ahead, scanned = self._ahead, self._scanned
-        of_scan = scanned, self._walkers_at(now), now - scanned.taken_at if scanned else 0.0
-        return SeenFloor(tuple(views), newest, ahead, width_rad, people, age_s, is_away, *of_scan)
+        return SeenFloor(tuple(views), newest, ahead, width_rad, people, age_s, is_away, scanned)
 
     @property
     def _ahead(self) -> Ahead:

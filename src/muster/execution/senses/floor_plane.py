@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 import numpy as np
 from numpy.typing import NDArray
+from scipy.spatial import KDTree
 
 LEAST_POINTS, MOST_POINTS = 100, 600
 """Fewer prove nothing, and more are thinned out."""
@@ -26,6 +27,15 @@ LEVEL, SLOPE = (0.0, 0.3), (0.3, 1.2)
 NEAR_M = 0.2
 """[m] from the expected floor within which a plane is taken for the floor."""
 TRIALS = 400
+SURE_M = 0.12
+"""[m] from the expected floor within which a plane confirms a guess of its height."""
+LOW_M, MATTERS_M = 0.15, 3.0
+"""[m] of height under which a point passes for floor, and from the body within which that
+matters."""
+SWAY_RAD = 0.035
+"""[rad] by which a cloud may be levelled wrongly."""
+STRAY_POINTS, STRAY_SHARE = 3, 0.1
+"""Of the low points, that dust and reflections may give."""
 
 
 @dataclass(frozen=True)
@@ -65,6 +75,34 @@ def fit_floor(points: NDArray[np.float64]) -> FloorFit:
     is_sunken = np.mean(points[:, 2] < -NEAR_M) > 2 * LEAST_SHARE
     is_askew = _largest_plane(points, len(points) / 2, SLOPE, chance) is not None
     return FloorFit(None, _largest_plane(points, least, LEVEL, chance), bool(is_sunken), is_askew)
+
+
+def confirms_floor(points: NDArray[np.float64], fit: FloorFit) -> bool:
+    """Whether the lowest surface of a cloud is where the floor is expected. A table is not that if
+    anything shows below it. `fit` is that of the whole cloud, of which the floor may be little."""
+    if _is_undercut(low := points[points[:, 2] < LOW_M]):
+        return False
+    if fit.floor is not None:
+        return abs(fit.floor.height_m) <= SURE_M
+    floor = fit_floor(low).floor
+    return floor is not None and abs(floor.height_m) + np.median(np.abs(low[:, 2])) < 2 * THICK_M
+
+
+def rests_on_floor(points: NDArray[np.float64]) -> bool:
+    """Whether it would matter if the floor were lower than expected: some points lie below it, or
+    pass for floor although they may be the top of a thing. A taller thing is seen anyway."""
+    is_low = points[:, 2] < LOW_M
+    near = points[is_low & (np.hypot(points[:, 0], points[:, 1]) < MATTERS_M), :2]
+    if len(near) >= STRAY_POINTS:
+        metres = KDTree(points[~is_low, :2]).query(near, distance_upper_bound=NEAR_M)[0]
+        if np.isinf(metres).sum() >= STRAY_POINTS:
+            return True
+    return _is_undercut(points[is_low])
+
+
+def _is_undercut(low: NDArray[np.float64]) -> bool:
+    is_deep = low[:, 2] < -NEAR_M - SWAY_RAD * np.hypot(low[:, 0], low[:, 1])
+    return bool(is_deep.sum() >= max(STRAY_POINTS, STRAY_SHARE * len(low)))
 
 
 def _largest_plane(

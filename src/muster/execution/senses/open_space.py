@@ -5,6 +5,8 @@
 
 A covered beam reads +inf too. So such beams count only while others have a return, or the site is
 open all round; and not where the map, or a thing that has been seen, should have ended them.
+A cover that was there from the start may have hidden neither, so a beam frees no floor until it,
+or one near it, has had a return.
 Places are complex numbers in the map [m].
 """
 
@@ -15,6 +17,7 @@ from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
+from scipy.ndimage import maximum_filter1d
 
 from muster.core.floor.sight import Mask
 from muster.core.segments import Points
@@ -27,6 +30,9 @@ from muster.runtime.files.world_file import World
 WIDE_RAD = 0.35
 """[rad] of beams that lack an expected return, from which the open sector around them is
 unknown as a whole. A map has smaller errors."""
+PROVES_RAD = 0.4
+"""[rad] to either side of a return, within which beams are taken to be uncovered too. The body
+is about so wide where it must brake."""
 SURE_SHARE = 0.8
 """Of a scanner's range, within which a return is expected."""
 MOVES_M, MOVES_M_S, MOVES_RAD = 0.2, 1.5, 0.15
@@ -35,6 +41,8 @@ LEAST_RETURNS, THIN_M = 3, 0.1
 """That must vanish, since dust gives fewer; and [m] around each that a beam must not pass."""
 MAP_BEAMS = 90
 """At most so many are compared with the map."""
+PROOF_BINS = 180
+"""Into which the beams of a scan are sorted, since their number may vary."""
 JUMP_M = 0.3
 """[m] between the ranges of two neighbouring beams, from which they end on different things."""
 
@@ -160,6 +168,25 @@ class OpenSpace:
         apart_m = np.abs(offsets[:, np.newaxis] - returns).min(axis=1, initial=math.inf)
         is_missing = apart_m > moved_m
         return np.asarray(sweep.eye + offsets[is_missing & (is_missing.sum() >= LEAST_RETURNS)])
+
+
+class ProvenBeams:
+    """The beams of one scanner that have had a return, so that nothing covered them then."""
+
+    def __init__(self) -> None:
+        self._has_returned: Mask = np.zeros(PROOF_BINS, np.bool_)
+
+    def unproven(self, sweep: Sweep) -> Mask:
+        """Take a scan, and return its open beams near which none has ever had a return. A scanner
+        without any return goes by the site alone, since no turn could prove it."""
+        count = len(sweep.ways)
+        bins = np.arange(count) * PROOF_BINS // count
+        self._has_returned[bins[sweep.is_return]] = True
+        span_rad = max(count * sweep.step_rad, PROVES_RAD)
+        width = 1 + 2 * round(PROOF_BINS * PROVES_RAD / span_rad)
+        mode = 'wrap' if span_rad > math.tau - 2 * sweep.step_rad else 'nearest'
+        is_proven = maximum_filter1d(self._has_returned, width, mode=mode)[bins]
+        return np.asarray(sweep.is_open & ~is_proven & is_proven.any())
 
 
 def resampled(beams: Mask, count: int) -> Mask:

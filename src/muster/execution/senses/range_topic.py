@@ -22,17 +22,19 @@ from muster.execution.safeguards.range_memory import Cloud, Load, RangeMemory
 from muster.execution.scanned_floor import ScannedFloor
 from muster.execution.senses.clouds import CloudView
 from muster.execution.senses.inputs import Delay, Setup, Stamps
-from muster.execution.senses.open_space import OpenSpace
+from muster.execution.senses.open_space import OpenSpace, ProvenBeams
 from muster.execution.senses.scans import ScanReader
 from muster.execution.senses.senders import Senders
+from muster.execution.senses.shared_rate import SharedRate
 
 SAME_WAY = math.cos(0.15)
 """The cosine of the angle by which a sensor may sway without looking elsewhere."""
 AHEAD_RAD = 0.3
 """[rad] to either side of the body's heading, within which a return is ahead."""
-WIDE_RAD = 2.4
-"""[rad] between two level rays, from which a sensor is no camera, and is taken to see all
-round."""
+WIDE_RAD = 1.2
+"""[rad] from the axis of a camera, within which all of its rays lie."""
+STEEP = 0.3
+"""The length on the floor of a unit vector, under which it has no bearing."""
 BEHIND_M = 0.1
 """[m] behind the body's centre, from which the body may hide the way from a sensor."""
 
@@ -64,7 +66,7 @@ class RangeSensor:
     is_blocked: bool = False
     """The body's load or its own parts hide the way ahead."""
     looks_away: bool = False
-    """The way ahead is outside the view that it states."""
+    """The way ahead is outside the view that it states, or that it has proved."""
     way: Cloud | None = None
     """The body's heading in its frame, when it first showed the floor or a thing there."""
     has_lost_way: bool = False
@@ -72,30 +74,39 @@ class RangeSensor:
     view: CloudView = field(default_factory=CloudView)
     scanner: ScanReader = field(default_factory=ScanReader)
     open_space: OpenSpace = field(default_factory=OpenSpace)
+    proof: ProvenBeams = field(default_factory=ProvenBeams)
+    rate: SharedRate = field(default_factory=SharedRate)
 
     def note_way(
-        self, way: Cloud, origin: Cloud, returns: Points, is_covered: bool | None, is_loaded: bool
+        self, turn: Cloud, origin: Cloud, returns: Points, is_covered: bool | None, is_loaded: bool
     ) -> None:
         """Another sensor's floor must not hide that one is covered, since each sees other heights.
 
         Parameters
         ----------
-        way, origin : the body's heading in the sensor's frame, and the sensor in the base frame.
+        turn, origin : the rotation and the place of the sensor in the base frame.
         returns : the directions of its level rays that have met something.
         is_covered : whether a scan's beams ahead are invalid, and not for lack of a thing to meet.
             None for a cloud, which has no such beams.
         is_loaded : a load, which may be too near to be measured, is in the hands.
         """
-        watches, bearings = self.free.watches_way, np.angle(returns)
+        way, watches, bearings = turn[0], self.free.watches_way, np.angle(returns)
         sees_ahead = bool((np.abs(bearings) < AHEAD_RAD).any())
         has_proved = self.view.sees_low if is_covered is None else sees_ahead
         if self.way is None and watches and has_proved:
             self.way = way
         is_due = self.way is not None and bool(self.way @ way > SAME_WAY)
         if not (watches or sees_ahead or is_due) and origin[0] > -BEHIND_M and len(bearings):
-            is_due = bool(np.ptp(bearings % math.tau) > WIDE_RAD)
+            is_due = is_covered is not None or not _fits_camera(returns, turn)
         is_explained = watches or self.is_blocked or is_loaded or is_covered is False
         self.has_lost_way = is_due and not is_explained
+
+
+def _fits_camera(rays: Points, turn: Cloud) -> bool:
+    """Whether all rays lie around the x axis of their frame, or the z axis of an optical one
+    (REP 103). Any other sensor is taken to see all round, however little it shows."""
+    axes = (complex(*turn[:2, column]) for column in (0, 2))
+    return any(abs(x) > STEEP and np.abs(np.angle(rays / x)).max() < WIDE_RAD for x in axes)
 
 
 class RangeTopic:
@@ -106,6 +117,13 @@ class RangeTopic:
         self.sensors: tuple[RangeSensor, ...] = (RangeSensor(self._topic, Delay(setup)),)
         self._senders: dict[str, Senders] = {}
         """By frame."""
+        self.unnamed_publishers = 0
+        """How many publish on the topic, where a message does not tell which has sent it."""
+
+    @property
+    def is_ambiguous(self) -> bool:
+        """Several drivers may pass for one sensor."""
+        return self.unnamed_publishers > len(self.sensors)
 
     def sensor(self, frame: str, sender: str = '') -> RangeSensor:
         """The sensor that has just sent a reading, which counts from now on."""

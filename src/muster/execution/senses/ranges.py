@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import NDArray
@@ -35,7 +35,9 @@ from muster.execution.senses.open_space import OpenSpace, Site
 from muster.execution.senses.posture import Posture
 from muster.execution.senses.range_topic import RangeSensor, RangeTopic
 from muster.execution.senses.scans import Scan
-from muster.execution.skills import Ranges
+from muster.execution.senses.shared_rate import SharedRate
+from muster.execution.skills import Ranges, SensedPeople
+from muster.runtime.files.floor import Floor, floor_of
 from muster.runtime.files.world_file import World
 
 HEAD = np.array((0.0, 0.0, 1.2))
@@ -48,6 +50,10 @@ TOUCHES_M = 0.1
 """[m] from the body's outline within which an obstacle touches it."""
 NO_RETURN = (
     'has no return, and the site states no open space there: check that nothing covers the scanner'
+)
+FEWER_READINGS = (
+    'has several drivers in one frame, and one of them is silent or slow: restart it, or run '
+    '`muster locate --confirm` if it is gone for good'
 )
 
 
@@ -68,6 +74,8 @@ class RangeReading:
     """A cloud has only the obstacles, and the user states that the floor without any is free."""
     is_covered: bool = False
     """A scan's beams ahead of the body are invalid, and not for lack of a thing to meet."""
+    is_unproven: Mask | None = None
+    """Which beams of a scan may have been covered ever since its start."""
 
 
 @dataclass(frozen=True)
@@ -112,6 +120,8 @@ class RangeInputs:
     def problem(self) -> str:
         """Why the robot cannot rely on its sensors; empty if it can. Any thread."""
         for one in self._all:
+            if one.rate.has_fallen:
+                return f'{one.topic} {FEWER_READINGS}'
             is_known = one.is_used or one.problem
             if is_known and self._setup.time() - one.heard_at > self._setup.timeout_s():
                 how = 'late' if one.is_late else 'silent'
@@ -127,7 +137,7 @@ class RangeInputs:
         return (
             f'no free floor ahead is shown by {" or ".join(one.topic for one in failed)}: '
             'check that nothing covers the sensor, and run `muster locate --confirm` if a thing '
-            'has been taken away'
+            'has been taken away; a camera that looks elsewhere must publish in its own frame'
         )
 
     @property
@@ -176,10 +186,10 @@ class RangeInputs:
         self._held_up_since = math.inf
         for one in self._all:
             one.problem, one.open_space = one.problem if one.is_used else '', OpenSpace()
-            one.way = None
+            one.way, one.rate = None, SharedRate()
             one.memory.forget(self._odometry.pose)
 
-    def ranges(self) -> Ranges | None:
+    def ranges(self, walkers: SensedPeople | None = None) -> Ranges | None:
         """What all sensors last saw; None on a robot that has none."""
         if not (heard := self._heard):
             return None
@@ -191,7 +201,12 @@ class RangeInputs:
             ShownFloor(tuple(x.free for x in heard), _is_blind(heard)),
         )
         hidden = _outside(hidden, settings.radius_m)
-        return Ranges(points, age_s, settings.clearance_m(), hidden, floor)
+        return Ranges(points, age_s, settings.clearance_m(), hidden, floor, walkers)
+
+    @property
+    def walls(self) -> Floor | None:
+        """The solids of the map on the robot's level."""
+        return self._site and floor_of(self._site.world, self._odometry.pose.level)
 
     @property
     def scanned(self) -> ScannedFloor | None:
@@ -225,14 +240,15 @@ class RangeInputs:
         if self._odometry.was_heard and self._posture.is_upright:
             sweep, now = reader.sweep(placed, pose, self._settings.radius_m), self._setup.time()
             reader.distrust(sensor.open_space.doubts(sweep, self._site, pose, now, self._load_m))
+            is_unproven = sensor.proof.unproven(sweep)
         else:
-            sensor.open_space = OpenSpace()
+            sensor.open_space, is_unproven = OpenSpace(), None
         if not (len(points) or reader.beams.is_valid.any()):
             sensor.problem = f'{sensor.topic} {NO_RETURN}'
             return
         is_covered = reader.is_covered(complex(placed[0, 0], placed[0, 1]))
         reading = RangeReading(
-            points, is_near, placed, reader.covers, reader.beams, False, is_covered
+            points, is_near, placed, reader.covers, reader.beams, False, is_covered, is_unproven
         )
         self.hear(SCAN, reading, stamp_s, frame, sender)
 
@@ -253,6 +269,7 @@ class RangeInputs:
             self.hear_unreadable(name, 'the cloud shows nothing beyond the body', frame, sender)
             return
         now = self._setup.time()
+        sensor.rate.count(now, self._setup.timeout_s(), self.topics[name].is_ambiguous)
         late_s = sensor.delay.of(stamp_s, now)
         pose = odometry.pose_before(late_s) if late_s and odometry.was_heard else odometry.pose
         is_own = np.zeros(len(seen), np.bool_)
@@ -294,9 +311,12 @@ class RangeInputs:
             of_people = floor if meets_people(reading.mount) else None
             level, is_dark = flat(seen[is_beyond_body] - origin), reading.is_covered
             sensor.looks_away = not beams.spans(complex(turn[0, 0], turn[0, 1]))
+            if reading.is_unproven is not None and reading.is_unproven.any():
+                sensor.looks_away |= floor.watches_way and not is_dark
+                floor = replace(floor, free_m=floor.free_m * ~reading.is_unproven)
         sensor.floor = of_people and of_people.seen_from(pose, sensor.heard_at)
         sensor.free.take(floor.seen_from(pose, now), pose, now, self._setup.timeout_s())
-        sensor.note_way(turn[0], origin, level, is_dark, self._posture.is_holding)
+        sensor.note_way(turn, origin, level, is_dark, self._posture.is_holding)
 
     @property
     def _load_m(self) -> float:

@@ -246,7 +246,8 @@ class Senses:
         bodily = self.handicaps.together(setup.work_time(), without=HEALTH)
         silent, ranges, now = seen.failed(), self.ranges, setup.time()
         fault = self.lost or (seen.problem if silent else '') or self._range_problem
-        seen.take_scan(ranges.scanned if ranges is not None else None, posture.is_holding)
+        scanned, walls = (None, None) if ranges is None else (ranges.scanned, ranges.walls)
+        seen.take_scan(scanned, walls, posture.is_holding)
         return BodyView(
             now_s=now_s,
             pose=odometry.pose,
@@ -267,7 +268,7 @@ class Senses:
             lost_capabilities=bodily.lost_capabilities,
             top_speed=self.top_speed,
             senses_others=now - seen.neighbours_at < NEIGHBOURS_S,
-            ranges=ranges.ranges() if ranges is not None else None,
+            ranges=ranges.ranges(seen.walkers()) if ranges is not None else None,
             pose_sigma_m=odometry.sigma_m,
             pose_time_s=odometry.measured_s,
             fault=fault,

@@ -61,7 +61,8 @@ class Walkers:
         for side in _bodies(floor, walls):
             at = side + DEPTH_M * (side - floor.eye) / abs(side - floor.eye)
             times = [when for place, when in known.items() if abs(place - at) < STEP_M]
-            times += [now] * any(one.is_clear(side) for one in earlier)
+            # A thing that rises at the far end of a view has had clear floor only before it.
+            times += [now] * any(x.is_clear(side) and x.shows(np.array([at]))[0] for x in earlier)
             if times and now - max(times) <= KEEP_S:
                 found[at] = max(times)
         moments.append(_Moment(floor, found))
