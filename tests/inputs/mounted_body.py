@@ -53,6 +53,7 @@ class MountedBody:
         )
         self.origin = mount if origin is None else origin
         self._chance, self._links = np.random.default_rng(1), [link(*one) for one in links]
+        self.lidar = LIDAR
         robot.drivers = {
             'odom': self.odometry,
             '/r1/tf_static': lambda: TFMessage(transforms=self._links),
@@ -74,7 +75,7 @@ class MountedBody:
         return message
 
     def cloud(self, behind_s=0.0, rays=1500):
-        eye = self.torso(behind_s) @ LIDAR
+        eye = self.torso(behind_s) @ self.lidar
         around, up = self._chance.uniform((-math.pi, -0.12), (math.pi, 0.9), (rays, 2)).T
         ways = np.column_stack((np.cos(around), np.sin(around), np.tan(up))) @ eye[:3, :3].T
         reach = np.where(ways[:, 2] < 0, -eye[2, 3] / ways[:, 2], np.inf)

@@ -26,7 +26,7 @@ from tests.inputs.mounted_body import (
 from tests.inputs.ros_robot import bodies, laser_scan, ros_robot
 from tf2_msgs.msg import TFMessage
 
-from muster.core.types import Pose2D
+from muster.core.types import ConfigurationError, Pose2D
 from muster.doctor.robot_sight import RobotSight, read_mounts
 from muster.execution.skills import Twist2D
 from muster.models.vision.settings import CameraSource
@@ -72,12 +72,13 @@ STOCK = 'head', 'upside down', 'footprint'
 
 
 @contextmanager
-def rigged(stated=None, text='', **rig):
+def rigged(stated=None, text='', lidar=LIDAR, **rig):
     """A robot that has found its frames, and stands."""
     with ros_robot(required=['points'], mount=text) as robot:
         robot.body.frame.odometry_mount = stated
         wish, robot.wish = robot.wish, Twist2D()
         body = MountedBody(robot, **rig)
+        body.lidar = lidar
         robot.walked(2.5)
         robot.wish = wish
         yield robot, body
@@ -124,6 +125,52 @@ def test_a_robot_that_cannot_know_its_floor_stands_and_names_what_is_missing(mou
     with rigged(mount=mount, links=[joined(FLOOR)], child=child) as (robot, _):
         assert robot.walked(2) == 0
         assert 'odometry_mount' in robot.flaw and 'base_footprint' in robot.flaw
+
+
+UPRIGHT = frame(z=1.2)
+"""A lidar that sees the floor only from 10 m on."""
+WALLS = [((x, -9, 0), (x + 0.2, 9, 3)) for x in (-4, 4)]
+WALLS += [((-9, y, 0), (9, y + 0.2, 3)) for y in (-4, 4)]
+TABLE = (0.5, -2, 0), (3, 2, 0.75)
+
+
+@pytest.mark.parametrize(
+    ('z', 'child', 'lidar', 'boxes'),
+    [
+        (0.0, 'base_link', UPRIGHT, [((8, -9, 0), (8.2, 9, 3))]),
+        (0.0, 'base_link', UPRIGHT @ frame(pitch=0.1), [*WALLS, ((2.5, -1, 0), (3, 1, 0.7))]),
+        (0.0, 'base_link', LIDAR, [TABLE, ((-3, -2, 0), (-0.5, 2, 0.75))]),
+        (1.5, 'base_link', UPRIGHT, WALLS),
+        (1.5, 'pelvis', LIDAR, []),
+        (0.6, 'pelvis', LIDAR, []),
+    ],
+    ids=['far floor', 'crate', 'tables', 'no floor', 'on a platform', 'in a pit'],
+)
+def test_a_height_that_is_guessed_wrongly_stops_the_robot(z, child, lidar, boxes):
+    rig = {'mount': PELVIS, 'origin': frame(z=0.75 - z), 'links': [joined(FLOOR)]}
+    with rigged(**rig, child=child, lidar=lidar, boxes=boxes) as (robot, _):
+        assert robot.walked(2) == 0
+        assert 'odometry_mount' in robot.flaw and 'base_footprint' in robot.flaw
+
+
+@pytest.mark.parametrize(('height', 'metres'), [(0.25, 1.3), (0.4, 3.3), (1.2, 3.3)])
+def test_a_base_on_the_floor_needs_no_mount_for_a_lidar_that_hardly_sees_the_floor(height, metres):
+    """The lowest one has so few rays over the floor that its robot creeps."""
+    with rigged(**RIGS['base_link'], lidar=frame(z=height), boxes=WALLS) as (robot, _):
+        for _ in range(9):
+            robot.walked(1)
+            assert not robot.flaw
+        assert robot.at.real > metres
+
+
+@pytest.mark.parametrize(('height', 'walks'), [(0.3, True), (-0.4, False)])
+def test_a_scanner_below_the_base_shows_that_this_is_not_on_the_floor(height, walks):
+    links = [joined(FLOOR), ('base_link', 'laser', frame(z=height))]
+    with ros_robot() as robot:
+        MountedBody(robot, FLOOR, links=links, child='base_link')
+        del robot.drivers['points']
+        robot.drivers['scan'] = lambda: laser_scan(frame='laser')
+        assert robot.walks() if walks else robot.stops(0) and 'odometry_mount' in robot.flaw
 
 
 def test_a_base_that_has_walked_on_the_floor_is_not_lifted_by_a_drift_in_z():
@@ -208,10 +255,11 @@ def test_a_detection_in_a_frame_of_the_body_is_placed_on_the_floor(name, mount):
     assert (seen.x, seen.y) == pytest.approx((2.0, 1.0))
 
 
-@pytest.mark.parametrize('rig', ['upside down', 'pelvis'])
-def test_a_camera_is_placed_in_the_same_frame(rig):
+def placed_camera(rig, has_floor):
+    """Return the pose of a camera by its ladder, and the true one."""
     mount, child = RIGS[rig]['mount'], RIGS[rig].get('child', 'body')
     links = [*RIGS[rig]['links'], (child, 'eye_optical', inv(mount) @ OPTICAL)]
+    links += [(child, 'left_foot', inv(mount) @ frame(z=0.04))] * has_floor
     with ros_robot() as robot:
         body = MountedBody(robot, **RIGS[rig] | {'links': links}, sway=0.05)
         source = CameraSource(topic='image', neighbours=('person',))
@@ -224,7 +272,18 @@ def test_a_camera_is_placed_in_the_same_frame(rig):
         picture = SimpleNamespace(header=header, taken_at=robot.now - 0.15, has_other_clock=False)
         found, torso = camera._to_base(picture)[0], body.torso(0.15)
     under_child = frame(*(torso @ mount)[:2, 3])
-    assert under_child @ found == pytest.approx(torso @ OPTICAL, abs=0.005)
+    return under_child @ found, torso @ OPTICAL
+
+
+@pytest.mark.parametrize('rig', ['upside down', 'pelvis', 'base_link'])
+def test_a_camera_is_placed_in_the_same_frame(rig):
+    found, true = placed_camera(rig, has_floor=rig != 'base_link')
+    assert found == pytest.approx(true, abs=0.005)
+
+
+def test_a_camera_is_not_placed_by_the_z_of_a_pelvis_alone():
+    with pytest.raises(ConfigurationError, match='odometry_mount'):
+        placed_camera('pelvis', has_floor=False)
 
 
 def test_another_node_learns_the_stated_floor_from_tf():

@@ -6,6 +6,7 @@
 import itertools
 import math
 from types import SimpleNamespace
+from unittest import mock
 
 import pytest
 from muster_msgs.msg import BodyLimits
@@ -14,6 +15,8 @@ from std_msgs.msg import Bool, String
 from tests.inputs.ros_robot import laser_scan, point_cloud, ros_robot
 
 from muster.core.types import ConfigurationError, Pose2D
+from muster.ros.base import qos
+from muster.ros.base.publisher_check import PublisherCheck
 
 pytestmark = pytest.mark.usefixtures('domain')
 
@@ -111,7 +114,7 @@ def test_a_sensor_that_has_worked_is_required_by_the_next_process(tmp_path):
         del robot.drivers['scan']
         robot.start(folder=tmp_path)
         assert robot.stops(0) and str(tmp_path) in robot.alerts['sensor_failed']
-        robot.drivers['scan'] = lambda: laser_scan(math.inf)
+        robot.drivers['scan'] = lambda: laser_scan(math.inf, degrees=15)
         assert robot.walks()
 
 
@@ -156,6 +159,28 @@ def test_each_driver_in_one_frame_is_required_also_by_the_next_process(tmp_path,
         assert robot.stops(0) and str(tmp_path) in robot.flaw
         clouds('lidar', 'camera')
         assert robot.walks()
+
+
+def test_a_silent_scanner_is_not_hidden_by_one_in_its_frame_where_ros_names_neither():
+    with ros_robot() as robot:
+        for name in 'ab':
+            robot.node.create_publisher(type(laser_scan()), 'scan', 1)
+            robot.drivers[name] = lambda: robot.say('scan', laser_scan())
+        assert robot.walks() and robot.walks()
+        del robot.drivers['a']
+        assert robot.stops(1.5) and '/r1/scan' in robot.alerts['sensor_failed']
+        robot.body.forget()
+        assert robot.walks()
+
+
+def test_a_cloud_that_two_subscriptions_deliver_counts_once():
+    with ros_robot() as robot:
+        for profile in (qos.SENSORS, qos.COMMANDS):
+            robot.node.create_publisher(type(point_cloud()), 'points', profile)
+        assert not PublisherCheck(robot.node).problems()
+        robot.drivers['points'] = lambda: robot.stamped(point_cloud())
+        with mock.patch.object(robot.body.ranges, 'hear', wraps=robot.body.ranges.hear) as hear:
+            assert robot.walks() and hear.call_count == 20
 
 
 def test_points_are_placed_by_the_mount_and_own_parts_are_left_out():

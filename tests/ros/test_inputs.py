@@ -16,7 +16,7 @@ from muster_msgs.msg import Stop, TaskRequest, TaskSpec
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from std_msgs.msg import Bool, String
 from tests.docs.pages import DOCS, blocks
-from tests.inputs.ros_robot import FUSE, laser_scan
+from tests.inputs.ros_robot import FUSE, laser_scan, point_cloud
 
 from muster.ros.base import names, qos
 from muster.ros.base.publisher_check import PublisherCheck
@@ -65,6 +65,19 @@ def test_a_latched_state_is_heard_and_a_weaker_qos_is_named(wire):
     wire.until(lambda: check.problems() and heard, 'the latched state')
     (problem,) = check.problems()
     assert '/observer' in problem and '/fixed' in problem
+
+
+def test_a_large_cloud_arrives_although_another_driver_on_its_topic_is_best_effort(wire):
+    node, widths, small, large = wire.node, set(), point_cloud(), point_cloud([(1, 2, 3)] * 99_999)
+    kind, profiles = type(small), (qos.SENSORS, qos.COMMANDS)
+    lossy, reliable = (node.create_publisher(kind, 'points', one) for one in profiles)
+    node.create_subscription(kind, 'points', lambda x: widths.add(x.width), qos.SENSORS)
+    assert not PublisherCheck(node).problems()
+    readers = node.get_subscriptions_info_by_topic(lossy.topic_name)
+    assert {x.qos_profile.reliability for x in readers} == {x.reliability for x in profiles}
+    wire.repeat(
+        lambda: (lossy.publish(small), reliable.publish(large)), lambda: len(widths) == 2, 'both'
+    )
 
 
 @pytest.mark.team

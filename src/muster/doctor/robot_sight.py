@@ -12,6 +12,8 @@ import math
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from functools import partial
+from itertools import groupby
+from operator import attrgetter
 from pathlib import Path
 from typing import Any
 
@@ -24,7 +26,7 @@ from muster.core.types import ConfigurationError
 from muster.doctor.findings import Finding
 from muster.execution.senses.floor_plane import NEAR_M, FloorFit
 from muster.ros.base import names, qos
-from muster.ros.base.large_messages import matching_publishers
+from muster.ros.base.large_messages import matching_each_publisher
 from muster.ros.base.robot_parameters import HIGHEST, LOWEST, MOUNTS
 from muster.ros.base.stamps import seconds
 from muster.ros.skills.body_frame import BodyFrame
@@ -67,7 +69,10 @@ class RobotSight:
 
     def match_drivers(self) -> None:
         """Subscribe as reliably as the drivers that have been discovered publish."""
-        self._subscriptions = [matching_publishers(self._node, x) for x in self._subscriptions]
+        by_topic = groupby(self._subscriptions, attrgetter('topic'))
+        self._subscriptions = [
+            one for _, same in by_topic for one in matching_each_publisher(self._node, list(same))
+        ]
 
     def _hear(self, name: str, message: Any) -> None:
         frame = frame_name(message.header.frame_id)

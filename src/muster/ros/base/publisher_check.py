@@ -17,14 +17,14 @@ from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from sensor_msgs.msg import PointCloud2
 
 from muster.ros.base import qos
-from muster.ros.base.large_messages import matching_publishers
+from muster.ros.base.large_messages import matching_each_publisher
 
 ROUNDS = 10
 """Calls after which a topic is read again although its number of publishers is the same."""
 
 
 class PublisherCheck:
-    """Watches one node. Its subscriptions to clouds become reliable where the drivers are.
+    """Watches one node. Its subscriptions to clouds are as reliable as each driver is.
 
     Parameters
     ----------
@@ -60,7 +60,7 @@ class PublisherCheck:
 
     def _read(self, topic: str, subscriptions: list[Any]) -> str:
         if subscriptions[0].msg_type is PointCloud2:
-            subscriptions = [matching_publishers(self._node, one) for one in subscriptions]
+            subscriptions = matching_each_publisher(self._node, subscriptions)
         first, problem = subscriptions[0], ''
         for publisher in self._node.get_publishers_info_by_topic(topic):
             offered = publisher.qos_profile

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Collection
-from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -15,7 +14,7 @@ from typing import Any
 from muster_msgs.msg import BodyLimits
 from nav_msgs.msg import Odometry
 from rclpy.lifecycle import LifecycleNode
-from sensor_msgs.msg import BatteryState, PointCloud2, Temperature
+from sensor_msgs.msg import BatteryState, Temperature
 from std_msgs.msg import Bool, String
 
 from muster.core.types import Pose2D
@@ -32,11 +31,7 @@ from muster.ros.skills.body_frame import HISTORY_S, BodyFrame
 from muster.ros.skills.detections import DetectorTopics
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
 from muster.ros.skills.locator import LocatorTopics
-from muster.ros.skills.range_messages import read_cloud
-from muster.ros.skills.transform_tree import Matrix, TransformError, frame_name
-
-LOOK_S = 1.0
-"""[s] between two clouds of a sensor that are searched for the floor."""
+from muster.ros.skills.transform_tree import Matrix, TransformError
 
 
 class Body(Senses):
@@ -102,7 +97,6 @@ class Body(Senses):
         self._sources: set[str] = set()
         """The detectors' topics that have ever had a publisher."""
         self._node = node
-        self._looked_at: dict[str, float] = {}
         sources: tuple[tuple[type, str, Callable[[Any], None]], ...] = (
             (Odometry, names.ODOMETRY, self._on_odometry),
             (BatteryState, names.BATTERY, self._on_battery),
@@ -118,9 +112,6 @@ class Body(Senses):
             for kind, topic, callback in sources
         ]
         self.odometry_subscription = self._subscriptions[0]
-        node.create_subscription(
-            PointCloud2, names.POINTS, fuse.guard(self._on_cloud), qos.SENSORS
-        )
 
     def _has_source(self, topic: str) -> bool:
         """A driver may publish only while it detects something, so a silent one counts too."""
@@ -152,19 +143,15 @@ class Body(Senses):
         """The frame that velocity commands name."""
         return self.frame.command_frame
 
-    def mount_of(self, frame: str, stamp_s: float, stated: Matrix | None = None) -> Matrix:
-        """See `BodyFrame.mount_of`."""
+    def mount_of(
+        self, frame: str, stamp_s: float, stated: Matrix | None = None, cloud: Matrix | None = None
+    ) -> Matrix:
+        """See `BodyFrame.mount_of`. The floor is first checked against the points of a `cloud`."""
         if stamp_s > self.frame.newest_s:  # The pose of that moment may be waiting.
             deliver_newest(self.odometry_subscription)
+        if cloud is not None and self.is_localised and self.is_upright:
+            self.frame.check(frame, stamp_s, cloud, stated)
         return self.frame.mount_of(frame, stamp_s, stated)
-
-    def _on_cloud(self, message: PointCloud2) -> None:
-        frame, now = frame_name(message.header.frame_id), self.time()
-        is_due = now - self._looked_at.get(frame, -math.inf) >= LOOK_S
-        if is_due and frame in self.frame.mounts and self.is_localised and self.is_upright:
-            self._looked_at[frame] = now
-            with suppress(TransformError, ValueError):  # The range sensors report those.
-                self.frame.look(frame, seconds(message.header.stamp), read_cloud(message, True))
 
     def _on_odometry(self, given: Odometry) -> None:
         try:

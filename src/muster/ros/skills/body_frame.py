@@ -15,12 +15,17 @@ The odometry may name any frame of the body as its child. The first of these pla
 With 3 and 5, the height is that above the feet, if tf has them. Otherwise it is that above the
 map's z = 0 at the first step. A `base_link` that is not clearly above that is on the floor. Any
 other frame there may be a sensor whose odometry began at zero, so its readings count only once a
-cloud has shown the floor. Each odometry message tells how the body tilts, and readings are
-levelled with the tilt at their stamps.
+cloud has shown the floor.
+
+Without feet, either height is a guess. Until a cloud or the height of a sensor confirms it, a
+reading is refused if a wrong guess could make it hide an obstacle. That never holds for a scan,
+whose returns all count. Each odometry message tells how the body tilts, and readings are levelled
+with the tilt at their stamps.
 """
 
 from __future__ import annotations
 
+import enum
 import math
 from bisect import bisect_left
 from collections import deque
@@ -33,7 +38,13 @@ import numpy as np
 from geometry_msgs.msg import Vector3
 from nav_msgs.msg import Odometry
 
-from muster.execution.senses.floor_plane import NEAR_M, FloorFit, fit_floor
+from muster.execution.senses.floor_plane import (
+    NEAR_M,
+    FloorFit,
+    confirms_floor,
+    fit_floor,
+    rests_on_floor,
+)
 from muster.ros.base.stamps import seconds
 from muster.ros.skills.body_height import AGREES_M, FOOT, SOLE_M, WalkingHeight
 from muster.ros.skills.localisation import FLOOR_FRAME, Localisation, pose_from_msg
@@ -52,6 +63,10 @@ RAISED_M = (0.3, 2.2)
 """[m] above the map's zero between which a frame is clearly in an upright body."""
 WALKED_M = 1.0
 """[m] that a frame must move near that zero to be on the floor. Less may be a body that sits."""
+TRUNK_M = 1.0
+"""[m] by which no sensor of a humanoid is above its pelvis."""
+LOOK_S = 1.0
+"""[s] between two clouds of a sensor that are searched for the floor."""
 UPRIGHT = math.cos(0.3)
 DISCOVERY_S = 2.0
 """[s] for which the first poses wait for tf and mounts, which would make them jump."""
@@ -62,6 +77,14 @@ SAME = np.eye(4)
 REMEDY = (
     f'publish tf from it to {FLOOR_FRAME}, or give the robot an odometry_mount in the team file'
 )
+
+
+class _Height(enum.Enum):
+    """How well that of a sensor above the floor is known."""
+
+    UNKNOWN = enum.auto()
+    GUESSED = enum.auto()
+    KNOWN = enum.auto()
 
 
 @dataclass(frozen=True)
@@ -122,11 +145,14 @@ class BodyFrame:
         """Positive if the odometry counts from the child's first pose, and not from gravity."""
         self._is_raised: bool | None = None
         """Whether the anchor is above the floor; None until that has shown."""
+        self._is_confirmed = False
+        """A sensor has confirmed the height of the anchor."""
         self._kind = ''
         self._low_at: complex | None = None
         self._walking = WalkingHeight()
-        self._sunken: dict[str, str] = {}
-        """By a sensor's frame, how its cloud contradicts the floor."""
+        self._doubts: dict[str, str] = {}
+        """By a sensor's frame, how its cloud contradicts the floor, or fails to confirm it."""
+        self._looked_at: dict[str, float] = {}
 
     def hear(self, message: Odometry) -> Odometry | None:
         """Return the odometry of the floor frame, or None while the first messages wait for tf.
@@ -207,15 +233,38 @@ class BodyFrame:
         """
         frame = frame_name(frame)
         self.expect(frame, stated)
-        mount, is_known = self._from_frame(frame, stamp_s, stated, to_child)
-        if problem := self._sunken.get(frame):
+        mount, height = self._from_frame(frame, stamp_s, stated, to_child)
+        if problem := self._doubts.get(frame):
             raise TransformError(problem)
-        if not is_known:
-            raise TransformError(
-                f"nothing says how high the odometry's frame {self.child!r} is above the floor: "
-                f'{REMEDY}'
-            )
+        # A camera that is taken to be too high places people too far away.
+        may_be_lower = to_child is not None and height is _Height.GUESSED and self._is_raised
+        if height is _Height.UNKNOWN or may_be_lower:
+            raise TransformError(self._unknown_height)
         return mount
+
+    @property
+    def _unknown_height(self) -> str:
+        return (
+            f"nothing says how high the odometry's frame {self.child!r} is above the floor: "
+            f'{REMEDY}'
+        )
+
+    def check(self, frame: str, stamp_s: float, points: Matrix, stated: Matrix | None) -> None:
+        """Take each cloud before its use. It calls `look` when that is due, or a guess matters."""
+        frame, now = frame_name(frame), self._time()
+        self.expect(frame, stated)
+        is_due = now - self._looked_at.get(frame, -math.inf) >= LOOK_S
+        if is_due or (frame not in self._doubts and self._rests_on_guess(frame, stamp_s, points)):
+            self.look(frame, stamp_s, points)
+            self._looked_at[frame] = now
+
+    def _rests_on_guess(self, frame: str, stamp_s: float, points: Matrix) -> bool:
+        if self._is_confirmed:
+            return False
+        mount, height = self._from_frame(frame, stamp_s, self.mounts[frame])
+        return height is _Height.GUESSED and (
+            self._is_raised or rests_on_floor(points @ mount[:3, :3].T + mount[:3, 3])
+        )
 
     def look(self, frame: str, stamp_s: float, points: Matrix) -> FloorFit:
         """Check the floor against a cloud. Its frame must be among the `mounts`.
@@ -227,34 +276,36 @@ class BodyFrame:
         """
         frame = frame_name(frame)
         mount, _ = self._from_frame(frame, stamp_s, self.mounts[frame])
-        fit = fit_floor(points @ mount[:3, :3].T + mount[:3, 3])
-        self._sunken.pop(frame, None)
+        fit = fit_floor(seen := points @ mount[:3, :3].T + mount[:3, 3])
+        self._doubts.pop(frame, None)
         if fit.is_sunken:
             depth_m = -fit.other.height_m if fit.other else 0.0
             how = f'shows a floor {depth_m:.2f} m' if depth_m > 0.0 else 'has many points'
-            self._sunken[frame] = (
+            self._doubts[frame] = (
                 f"the cloud {how} below the expected floor, so the sensor or the odometry's frame "
                 f"{self.child!r} is placed wrongly: correct the sensor's mount, {REMEDY}"
             )
         if self._past and self.mounts[frame] is None:
-            stamp_s, message = self._past[-1]
-            anchor = self._anchor(stamp_s)
+            newest_s, message = self._past[-1]
+            anchor = self._anchor(newest_s)
             height_m = self._stance(message, anchor).pose[2, 3]
-            if fit.floor and self._is_raised is None and anchor.kind != PELVIS:
-                self._is_raised = False
+            if confirms_floor(seen, fit) and (self._is_raised or anchor.kind != PELVIS):
+                self._is_raised, self._is_confirmed = bool(self._is_raised), True
             elif fit.other and anchor.kind == BASE and abs(fit.other.height_m - height_m) < 0.05:
-                self._is_raised = False  # It is on a floor that lies above the map's zero.
+                # It may be on a floor that lies above the map's zero.
+                self._is_raised, self._is_confirmed = False, False
+        if frame not in self._doubts and self._rests_on_guess(frame, stamp_s, points):
+            self._doubts[frame] = self._unknown_height
         return fit
 
     def _from_frame(
         self, frame: str, stamp_s: float, stated: Matrix | None, to_child: Matrix | None = None
-    ) -> tuple[Matrix, bool]:
-        """Also returns whether the height is known."""
+    ) -> tuple[Matrix, _Height]:
         if to_child is None:
             links = self._localisation
             to_child = links.around(frame, self.child, stamp_s) if stated is None else stated
         if not self._past:
-            return to_child, True
+            return to_child, _Height.KNOWN
         after = bisect_left(self._past, stamp_s, key=itemgetter(0))
         if after == len(self._past) or stamp_s < self._past[0][0] - LATE_S:
             after = len(self._past) - 1  # It may also have another clock, or none.
@@ -265,16 +316,25 @@ class BodyFrame:
             before = self._stance(first, self._anchor(first_s))
             level = blend(before.level, level, (stamp_s - first_s) / (second_s - first_s))
         if stated is not None:  # Only an anchor with a name is known to stand upright.
-            return level @ from_angles(z=-level[2, 3]) @ stated if anchor.kind else stated, True
+            mount = level @ from_angles(z=-level[2, 3]) @ stated if anchor.kind else stated
+            return mount, _Height.KNOWN
         mount = level @ anchor.from_child @ to_child
         if (below_m := self._feet_m(level, anchor, stamp_s)) is not None:
             if abs(below_m) > AGREES_M or not stance.is_height_known:
                 mount[2, 3] += below_m
-            return mount, True
+            return mount, _Height.KNOWN
         if self._is_raised is None and not anchor.kind:
             # tf puts a sensor above a frame at the map's zero, so that is meant to be the floor.
             self._is_raised = False if abs(stance.pose[2, 3]) < NEAR_M / 2 < mount[2, 3] else None
-        return mount, stance.is_height_known or self._is_raised is False
+        if not (stance.is_height_known or self._is_raised is False):
+            return mount, _Height.UNKNOWN
+        if anchor.kind == FLOOR_FRAME or self._is_confirmed:
+            return mount, _Height.KNOWN
+        if self._is_raised or not self.carries(frame):
+            return mount, _Height.GUESSED
+        if mount[2, 3] > TRUNK_M:
+            return mount, _Height.KNOWN
+        return mount, _Height.UNKNOWN if mount[2, 3] < -NEAR_M / 2 else _Height.GUESSED
 
     def _feet_m(self, level: Matrix, anchor: _Anchor, stamp_s: float) -> float | None:
         """How far the lowest sole is below the floor by `level`; None if tf does not tell."""
@@ -333,7 +393,7 @@ class BodyFrame:
         at, height_m = complex(pose[0, 3], pose[1, 3]), float(pose[2, 3])
         if kind != self._kind:
             self._kind, self._is_raised, self._low_at = kind, None, None
-            self._walking = WalkingHeight()
+            self._walking, self._is_confirmed = WalkingHeight(), False
         if kind == FLOOR_FRAME or self._is_raised is False:
             return 0.0, True
         if RAISED_M[0] <= height_m <= RAISED_M[1]:

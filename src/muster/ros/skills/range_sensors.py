@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import math
 import os
+import zlib
+from collections import deque
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -37,6 +39,8 @@ from muster.runtime.files.units import parse_angle, parse_number
 TOPICS = (names.SCAN, names.POINTS)
 NEWEST = QoSProfile(depth=4, reliability=ReliabilityPolicy.BEST_EFFORT)
 """Sensors that share a topic must not displace each other's readings."""
+COPIES = 64
+"""Clouds that may arrive between the two copies of one."""
 
 
 class RangeSensors(RangeInputs):
@@ -89,6 +93,7 @@ class RangeSensors(RangeInputs):
         self._markers = {name: folder / f'uses_{name}' for name in TOPICS} if folder else {}
         """Files that show the robot's next process the frames of the sensors that were usable."""
         self._noted: dict[str, list[str]] = {name: [] for name in TOPICS}
+        self._heard_once: deque[tuple[str, float, int]] = deque(maxlen=COPIES)
         self.require(required)
         for name, marker in self._markers.items():
             if os.access(marker, os.F_OK):
@@ -102,6 +107,11 @@ class RangeSensors(RangeInputs):
     def _on_message(
         self, name: str, message: LaserScan | PointCloud2, _: float, sender: str
     ) -> None:
+        if isinstance(message, PointCloud2) and self._is_copy(message):
+            return
+        if not sender:
+            topic = self._node.resolve_topic_name(name)
+            self.topics[name].unnamed_publishers = self._node.count_publishers(topic)
         frame, sender = frame_name(message.header.frame_id), sender or _layout(message)
         try:
             self._pass_on(name, frame, sender, message)
@@ -119,6 +129,15 @@ class RangeSensors(RangeInputs):
             except OSError as error:
                 self._node.get_logger().warning(f'{error}: name the sensor in the team file')
 
+    def _is_copy(self, cloud: PointCloud2) -> bool:
+        """A reliable driver is heard twice while another one needs a best-effort subscription."""
+        if sum(one.topic == names.POINTS for one in self._node.subscriptions) < 2:
+            return False
+        key = cloud.header.frame_id, seconds(cloud.header.stamp), zlib.crc32(cloud.data)
+        is_copy = key in self._heard_once
+        (self._heard_once.remove if is_copy else self._heard_once.append)(key)
+        return is_copy
+
     def _pass_on(
         self, name: str, frame: str, sender: str, message: LaserScan | PointCloud2
     ) -> None:
@@ -132,15 +151,17 @@ class RangeSensors(RangeInputs):
             return
         points = read_cloud(message, is_filtered := switch(self._node, MAY_BE_EMPTY))
         is_near = np.zeros(len(points), np.bool_)
-        reading = RangeReading(points, is_near, mount(), is_filtered=is_filtered)
+        reading = RangeReading(points, is_near, mount(points), is_filtered=is_filtered)
         self.hear(name, reading, stamp_s, frame, sender)
 
-    def _mount_of(self, name: str, frame: str, stamp_s: float) -> Matrix:
+    def _mount_of(
+        self, name: str, frame: str, stamp_s: float, cloud: Cloud | None = None
+    ) -> Matrix:
         frames = {one.frame for one in self.topics[name].sensors}
         if len(frames) > 1:  # A stated mount is for the sensor that tf lacks.
             with suppress(TransformError):
-                return self._body.mount_of(frame, stamp_s)
-        return self._body.mount_of(frame, stamp_s, self._mounts[name])
+                return self._body.mount_of(frame, stamp_s, None, cloud)
+        return self._body.mount_of(frame, stamp_s, self._mounts[name], cloud)
 
 
 def _layout(message: LaserScan | PointCloud2) -> str:
