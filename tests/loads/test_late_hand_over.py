@@ -40,3 +40,24 @@ def test_a_load_is_taken_from_a_silent_robot(tmp_path, squads, order, gap_s):
         team.client.confirm(task)
         assert team.client.wait(task, 60).state is TaskState.DONE
         assert [one.location for one in team.client.loads()] == ['handed_over']
+
+
+@pytest.mark.parametrize('event', ['left', 'released'])
+def test_a_squad_reports_its_loads_after_any_silence(tmp_path, event):
+    file, loads = write_plant(tmp_path, 'aaab'), {'T': 'conveyor'}
+    with VirtualTeam(file, loads=loads, handling={'sight_m': 4}) as team:
+        order = team.client.submit_mission(STEPS, robot='r4')
+        team.run_until(lambda: awaits_confirmation(team.simulation.ledger.tasks[order.id]))
+        team.inject('partition', 'r4', duration_s=200)
+        team.run(2)
+        if event == 'released':
+            team.remove_load('T')
+        order.cancel()
+        team.run(215)
+        (load,) = team.client.loads()
+        assert (
+            not team.locate_load('T').carrier
+            if event == 'left'
+            else load.location == 'handed_over'
+        )
+        assert load.history[-1].event == event

@@ -41,7 +41,7 @@ from muster.core.loads import (
 )
 from muster.core.missions import PICK, REVIVES, step_spec
 from muster.core.parameters import read_parameters, with_parameters
-from muster.core.types import Cargo, Step, Stop, TaskId, TaskSpec, TaskState
+from muster.core.types import Cargo, Step, Stop, TaskSpec, TaskState
 
 NOT_PARCELS = 'not_parcels'
 """The parameter that lists the parcels of other tasks, for a task that names none."""
@@ -49,10 +49,6 @@ FETCHERS = (PICK, CARRY)
 """Skills that leave the parcels of all other tasks alone, not only of those of their own kind."""
 SEARCHERS = (*FETCHERS, 'carry_together')
 """Skills that are told where their parcel was last seen."""
-FRESH_S = 5.0
-"""[s] for which a group reports an event of a load that a later one has followed."""
-REPEATED_S = 30.0
-"""[s] after the end of a task for which a group reports its parcel to the group above."""
 
 
 def is_news(task: Task | None, cargo: Cargo) -> bool:
@@ -241,29 +237,6 @@ def last_taken(state: LedgerState, task: Task) -> Cargo | None:
     last = max(reports, key=lambda one: (one.event in UNDER_WAY, one.step))
     whole = state.loads.outermost(last.name) or last  # It may be part of a kit by now.
     return Cargo(whole.name, last.robot, last.attempt, last.source)
-
-
-def recent_notes(state: LedgerState, now: float) -> tuple[tuple[TaskId, Cargo], ...]:
-    """The records that the group above may lack; `now` is the team's time."""
-    return tuple(
-        (task.id, one)
-        for task in state.tasks.values()
-        if task.loads or task.findings or task.cargo is not None
-        for one in _recent_of(task, now)
-    )
-
-
-def _recent_of(task: Task, now: float) -> Iterator[Cargo]:
-    is_recent = not task.state.is_final or now < task.ended_at + REPEATED_S
-    yield from (one for one in task.findings or () if is_recent)
-    if task.loads and (is_recent or now < task.loads[-1].time + REPEATED_S):
-        newest = load_history.newest_of(task)
-        yield from (x for x in task.loads if x is newest[x.name] or now < x.time + FRESH_S)
-    elif task.state is not TaskState.DONE:
-        # Its robot may have been silent for any time, and others would search for the load.
-        yield from (one for one in task.loads or () if one.event == LoadEvent.RELEASED)
-    if is_recent and task.cargo is not None and task.state is not TaskState.DONE:
-        yield task.cargo
 
 
 def _parcels_of_others(state: LedgerState, task: Task) -> Iterator[str]:

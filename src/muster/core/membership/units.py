@@ -184,7 +184,7 @@ class UnitReport(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     blockers_known: int = 0
     """`fingerprint_of_blockers` of those of the whole team, as its ledger has them."""
     cargo: tuple[tuple[TaskId, Cargo], ...] = ()
-    """Parcels of its open tasks, and of those that were interrupted a short while ago."""
+    """Reports of loads that the ledger above may lack. An answer acknowledges them."""
     features: int = 0
     """The ledger features that all its robots have, as bits."""
     steps: tuple[tuple[TaskId, int, Progress], ...] = ()

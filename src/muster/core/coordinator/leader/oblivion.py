@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Collection
+from collections.abc import Callable
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.ledger.commands import ForgetTasks
@@ -52,12 +52,14 @@ class Oblivion:
         self._ledger = ledger
         self._looked_at = -math.inf
 
-    def due(self, now: Instant, awaited: Collection[TaskId] = ()) -> ForgetTasks | None:
+    def due(
+        self, now: Instant, is_awaited: Callable[[TaskId], bool] = lambda task_id: False
+    ) -> ForgetTasks | None:
         """What to propose now. Cheap enough for every tick.
 
         Parameters
         ----------
-        awaited : tasks of whose end somebody is still to be told.
+        is_awaited : whether somebody is still to be told of a task's end or loads.
         """
         ledger = self._ledger
         has_surplus = len(ledger.requests) >= ANSWERS * (KEPT + WORTH) + len(ledger.tasks)
@@ -67,7 +69,7 @@ class Oblivion:
         self._looked_at = now.steady
         before = time_ago(now.node, AGE_S, ledger.time_steps)
         old = long_over(ledger, KEPT, before)
-        if (len(old) < WORTH and not has_surplus) or any(task.id in awaited for task in old):
+        if (len(old) < WORTH and not has_surplus) or any(is_awaited(task.id) for task in old):
             return None
         remember_s = self._review_receipts(now) if self._request_memory_s else 0.0
         return ForgetTasks(KEPT, before, now.node, remember_s)

@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from itertools import islice
 
 import msgspec
 
@@ -29,8 +30,8 @@ from muster.core.coordinator.peers.clock_reporter import ClockReporter
 from muster.core.hierarchy.base import copies
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.base.unit import Unit
+from muster.core.hierarchy.child.load_reports import LoadReports
 from muster.core.hierarchy.child.wishes import Wishes
-from muster.core.ledger.cargo import recent_notes
 from muster.core.ledger.commands import (
     AmendTask,
     ClearStep,
@@ -59,7 +60,7 @@ from muster.core.membership.units import (
     fingerprint_of_crews,
 )
 from muster.core.time_steps import TimeStep
-from muster.core.types import Instant, Outcome, Progress, RobotId, TaskId, TaskState
+from muster.core.types import Cargo, Instant, Outcome, Progress, RobotId, TaskId, TaskState
 
 PATIENCE_S = 3.0
 """A task that finds no robot here for so long is given back: another squad may have one."""
@@ -108,6 +109,8 @@ class Agent:
         self._news: tuple[News, ...] = ()
         self._reported: tuple[float, tuple[News, ...]] = (-math.inf, ())
         """When the newest report was sent, and its news."""
+        self._loads = LoadReports(unit.replica.ledger)
+        self._reported_loads: tuple[tuple[TaskId, Cargo], ...] = ()
         self._crews_known = 0
         """Fingerprint of what the leader above knows of who belongs to the squads here."""
         self._begun: set[TaskId] = set()
@@ -144,6 +147,9 @@ class Agent:
             self._orders.clear()
             self._stopped.clear()
             self._untaken.clear()
+            self._loads = LoadReports(self.unit.replica.ledger)
+        if grant.heard_at == self._reported[0]:
+            self._loads.answered(self._reported_loads)
         fresh = grant.orders[max(0, self._seen + 1 - grant.first) :]
         if fresh and grant.first <= self._seen + 1:
             self._seen += len(fresh)
@@ -248,9 +254,11 @@ class Agent:
     def _forget_old_work(self, now: Instant) -> None:
         """What the group above still takes for this one's stays in the ledger: else it would be
         done anew."""
-        awaited = self._orders.keys() | self._stopped.keys()
-        if self._is_whole and (old := self._oblivion.due(now, awaited)):
+        if self._is_whole and (old := self._oblivion.due(now, self._is_awaited)):
             self.unit.replica.propose('forget tasks', old)
+
+    def _is_awaited(self, task_id: TaskId) -> bool:
+        return task_id in self._orders or task_id in self._stopped or self._loads.is_owed(task_id)
 
     def _note_news(self) -> None:
         """Do not wait with a report when there is something new to say that others wait for."""
@@ -291,7 +299,10 @@ class Agent:
             self._asked_at = now.steady
         news = self._news[:MOST_NEWS]
         crews, summary = self.unit.crews(), self.unit.summary(now)
-        if not any(crews.values()) and (self._orders or self._stopped or not self._is_whole):
+        ordered = self._orders.keys() | self._stopped.keys()
+        self._reported_loads = tuple(islice(self._loads.due(ordered), MOST_NEWS))
+        is_owing = ordered or self._reported_loads or not self._is_whole
+        if not any(crews.values()) and is_owing:
             # The last robot stays until the group above has heard how its tasks have ended.
             summary = msgspec.structs.replace(summary, released={})
         self._reported = (now.steady, news)
@@ -325,7 +336,7 @@ class Agent:
             fallen=self.unit.fallen(now),
             silent=self.unit.silent(now),
             blockers=self.unit.blockers(now),
-            cargo=recent_notes(ledger, now.node)[:MOST_NEWS],
+            cargo=self._reported_loads,
             features=self.unit.common_features(now),
             steps=self._uncleared(),
             models=self.unit.model_reports(now),

@@ -69,6 +69,7 @@ from muster.core.model_versions import ModelReport
 from muster.core.services.interface import Source
 from muster.core.types import (
     Blocker,
+    Cargo,
     GroupId,
     Instant,
     Outcome,
@@ -142,6 +143,7 @@ class Directorate(LeaderTerm):
         self._books: dict[GroupId, OrderBook] = {}
         self._reports: dict[GroupId, UnitReport] = {}
         self._help: dict[str, NoteHelp] = {}
+        self._loads: list[tuple[TaskId, Cargo]] = []
         self._crews: dict[GroupId, dict[GroupId, dict[RobotId, RobotProfile]]] = {}
         """Of each unit's squads."""
         self._inherited = replica.ledger.index.inheritance.version
@@ -282,10 +284,7 @@ class Directorate(LeaderTerm):
         if not self._is_ready():
             return
         now = self._time.now
-        for task_id, cargo in report.cargo:
-            if is_news(self._ledger.tasks.get(task_id), cargo):
-                subject = f'cargo {task_id} {cargo.number} {cargo.event}'
-                self._replica.propose(subject, NoteCargo(task_id, cargo.robot, cargo))
+        self._note_loads(report)
         for task_id, order, progress in report.steps:
             note = NoteStep(task_id, order, unit, progress, now.node)
             if missions.is_news(self._ledger, note):
@@ -307,6 +306,14 @@ class Directorate(LeaderTerm):
         if report.orders_term == self._replica.raft.term:
             book.acknowledge(report.orders_seen)
         self._send(unit, now, self._lease_for(unit, now))
+
+    def _note_loads(self, report: UnitReport) -> None:
+        """A unit does not repeat what was answered, so keep each report until it is committed."""
+        notes, tasks = dict.fromkeys((*self._loads, *report.cargo)), self._ledger.tasks
+        self._loads = [(task_id, x) for task_id, x in notes if is_news(tasks.get(task_id), x)]
+        for task_id, cargo in self._loads:
+            subject = f'cargo {task_id} {cargo.attempt} {cargo.number} {cargo.event}'
+            self._replica.propose(subject, NoteCargo(task_id, cargo.robot, cargo))
 
     def heard_help(self, notes: Sequence[NoteHelp]) -> None:
         """A unit has passed on requests for help."""
