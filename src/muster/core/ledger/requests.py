@@ -76,12 +76,18 @@ def submit(state: LedgerState, command: SubmitTask) -> Applied:
     task, others = make_tasks(state, command.request_id, spec, command.at)
     for made in (task.id, *(one.task_id for one in others)) if command.times else ():
         state.note_stated(made, read_stated(command.times, command.at))
-    mates = tuple(mate for mate in command.spec.starts_with if mate in state.tasks)
-    if mates:
-        state.regroup((*mates, task.id), min(state.tasks[mate].group or mate for mate in mates))
+    parted = join_mates(state, task.id, command.spec.starts_with)
     change = Change('task_submitted', task.id, data={'kind': task.spec.kind})
     accepted = accept(state, command.request_id, task.id, change)
-    return Applied((*others, *accepted.changes, *_part(state, mates)), accepted.response)
+    return Applied((*others, *accepted.changes, *parted), accepted.response)
+
+
+def join_mates(state: LedgerState, task_id: TaskId, others: Iterable[TaskId]) -> list[Change]:
+    """Have a new task set out together with others."""
+    mates = tuple(mate for mate in others if mate in state.tasks)
+    if mates:
+        state.regroup((*mates, task_id), min(state.tasks[mate].group or mate for mate in mates))
+    return list(_part(state, mates))
 
 
 def _part(state: LedgerState, mates: Iterable[TaskId]) -> Iterator[Change]:

@@ -24,6 +24,7 @@ from muster.core.ledger.loads.releases import follow_release
 from muster.core.ledger.missions import next_attempt
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.requests import accept, reject, rule
+from muster.core.ledger.revived_ties import newest, open_parts, reason_not_to_meet_again, tie_anew
 from muster.core.ledger.state import Applied, Change, JobRecord, LedgerState
 from muster.core.ledger.task import LastJob, Task
 from muster.core.ledger.task_section import renamed_task
@@ -36,7 +37,7 @@ _OWN = (
     *('id', 'request_id', 'state', 'submitted_at', 'waits_since', 'awarded_at', 'ended_at'),
     *('robot', 'rank', 'backup', 'award_reason', 'award_cost', 'account', 'auction_account'),
     *('failures', 'failed_on', 'setbacks', 'avoid', 'found_empty', 'done_too'),
-    *('revived_as', 'last_job', 'late_steps'),
+    *('group', 'revived_as', 'last_job', 'late_steps'),
 )
 """The fields of a task that say nothing about its work. A revival keeps all others."""
 
@@ -48,26 +49,69 @@ def revive(request: Revive, state: LedgerState, at: float) -> Applied:
         reason = f'there is no task {request.task_id!r} in the ledger; submit an archived one anew'
         return reject(state, request.request_id, reason, code=refusals.NOT_FOUND)
     heirs = _heirs(state)
+    if task.state not in UNDONE:
+        reason = f'{task.id} is {task.state.name}; only a failed or cancelled task can be revived'
+        return reject(state, request.request_id, reason, task.id)
     if reason := _reason_not_to(state, task, heirs):
         return reject(state, request.request_id, reason, task.id)
-    first, *others = _renew(state, task, request.request_id, heirs, at)
-    revived, takes_open = {task.id}, state.all_have(Feature.KEPT_FACTS)
-    # A predecessor is always older than its successors.
-    for one in sorted(state.tasks.values(), key=lambda one: task_number(one.id)):
-        is_doomed = takes_open and not one.state.is_final and one.progress is None
-        before = revived.intersection(one.spec.predecessors)
-        if not before or not (is_doomed or one.state is TaskState.FAILED):
-            continue
-        if _reason_not_to(state, replace(one, state=TaskState.FAILED), heirs):
-            continue
-        if is_doomed:
-            others.append(_fail_now(state, one, state.tasks[min(before)], at))
-        others += _renew(state, state.tasks[one.id], f'revive:{one.id}', heirs, at)
-        if one.is_interrupted:
-            state.move(state.tasks[heirs[one.id]], TaskState.PENDING, is_interrupted=True)
-        revived.add(one.id)
+    earlier = set(heirs)
+    changes = _renew_parts(state, task, request.request_id, heirs, at)
+    if state.all_have(Feature.KEPT_FACTS):
+        changes += _renew_dependants(state, heirs, earlier, at)
+        changes += tie_anew(state, {old: heirs[old] for old in heirs if old not in earlier}, heirs)
+    else:
+        changes += _renew_failed_successors(state, task, heirs, at)
+    first = changes.pop([one.task_id for one in changes].index(heirs[task.id]))
     accepted = accept(state, request.request_id, first.task_id, first)
-    return replace(accepted, changes=(*accepted.changes, *others))
+    return replace(accepted, changes=(*accepted.changes, *changes))
+
+
+def _renew_dependants(
+    state: LedgerState, heirs: dict[TaskId, TaskId], earlier: set[TaskId], at: float
+) -> list[Change]:
+    """Revive the successors of what has just been revived, and the tasks that have failed and were
+    to set out with it. An amendment can make a task wait for a younger one, so this repeats."""
+    changes: list[Change] = []
+    made = {heirs[one] for one in heirs.keys() - earlier}
+    groups = {state.tasks[one].group for one in heirs.keys() - earlier}
+    candidates, count = _oldest_first(state), 0
+    while count < len(made):
+        count = len(made)
+        for one in (state.tasks[x] for x in candidates if x not in heirs and x not in made):
+            before = [x for x in one.spec.predecessors if x in heirs and newest(x, heirs) in made]
+            is_doomed = before and not one.state.is_final and one.progress is None
+            is_due = one.state is TaskState.FAILED and (
+                before or (one.group and one.group in groups)
+            )
+            if not (is_doomed or is_due) or _reason_not_to(state, one, heirs):
+                continue
+            parts = open_parts(state, one)
+            if is_doomed:
+                changes += [_fail_now(state, x, state.tasks[min(before)], at) for x in parts]
+            changes += _renew_parts(state, one, f'revive:{one.id}', heirs, at)
+            for part in parts:
+                made.add(heirs[part.id])
+                groups.add(part.group)
+                if part.is_interrupted:
+                    state.move(state.tasks[heirs[part.id]], TaskState.PENDING, is_interrupted=True)
+    return changes
+
+
+def _renew_failed_successors(
+    state: LedgerState, task: Task, heirs: dict[TaskId, TaskId], at: float
+) -> list[Change]:
+    """As logs of release 0.7 have it."""
+    revived, changes = {task.id}, []
+    for one in map(state.tasks.__getitem__, _oldest_first(state)):
+        is_due = one.state is TaskState.FAILED and revived.intersection(one.spec.predecessors)
+        if is_due and not _reason_not_to(state, one, heirs):
+            changes += _renew(state, one, f'revive:{one.id}', heirs, at)
+            revived.add(one.id)
+    return changes
+
+
+def _oldest_first(state: LedgerState) -> list[TaskId]:
+    return sorted(state.tasks, key=task_number)
 
 
 def _heirs(state: LedgerState) -> dict[TaskId, TaskId]:
@@ -85,18 +129,21 @@ def _fail_now(state: LedgerState, task: Task, predecessor: Task, at: float) -> C
 
 
 def _reason_not_to(state: LedgerState, task: Task, heirs: dict[TaskId, TaskId]) -> str:
-    if task.state not in UNDONE:
-        return f'{task.id} is {task.state.name}; only a failed or cancelled task can be revived'
     if task.id in heirs:
         return f'{task.id} goes on as {heirs[task.id]} already; revive that if it has ended'
-    if task.hand_over or task.group or task.spec.starts_with:
+    is_whole = state.all_have(Feature.KEPT_FACTS)
+    if not is_whole and (task.hand_over or task.group or task.spec.starts_with):
         return f'{task.id} sets out with other tasks; submit them anew'
+    if reason := reason_not_to_meet_again(state, task):
+        return reason
     if has_undoing_clean_up(task) and next_attempt(task, None, state)[0].first_step > 0:
         return f'the clean-up of {task.id} may undo the steps that it has done; submit it anew'
-    for before in task.spec.predecessors:
-        if state.state_of(newest := _newest(before, heirs)) in UNDONE:
-            return f'its predecessor {newest} was not done; revive that, which revives this too'
-    return _judge_loads(state, task).refusal if state.all_have(Feature.KEPT_FACTS) else ''
+    parts = {one.id: one for one in open_parts(state, task)}
+    for before in (x for one in parts.values() for x in one.spec.predecessors if x not in parts):
+        if state.state_of(last := newest(before, heirs)) in UNDONE:
+            return f'its predecessor {last} was not done; revive that, which revives this too'
+    reasons = (_judge_loads(state, one).refusal for one in parts.values() if is_whole)
+    return next(filter(None, reasons), '')
 
 
 def _judge_loads(state: LedgerState, old: Task) -> Verdict:
@@ -111,11 +158,15 @@ def _job_of(state: LedgerState, old: Task) -> JobRecord | LastJob:
     return state.job_records.get(old.id) or old.last_job or LastJob()
 
 
-def _newest(task_id: TaskId, heirs: dict[TaskId, TaskId]) -> TaskId:
-    """A user's label may point anywhere, so only later tasks count."""
-    while task_number(heirs.get(task_id, '')) > task_number(task_id):
-        task_id = heirs[task_id]
-    return task_id
+def _renew_parts(
+    state: LedgerState, task: Task, request_id: str, heirs: dict[TaskId, TaskId], at: float
+) -> list[Change]:
+    """Make the new task, and for a hand-over those of its other missions."""
+    changes = []
+    for part in open_parts(state, task):
+        own_id = request_id if part.id == task.id else f'revive:{part.id}'
+        changes += _renew(state, part, own_id, heirs, at)
+    return changes
 
 
 def _renew(
@@ -127,11 +178,12 @@ def _renew(
     clean_ups = [x.id for x in state.index.labelled(CLEANUP_OF, old.id) if is_cleaned_up]
 
     def renewed(spec: TaskSpec) -> TaskSpec:
-        before = (_newest(one, heirs) for one in spec.predecessors)
+        before = (newest(one, heirs) for one in spec.predecessors)
         return replace(
             spec,
             predecessors=tuple(one for one in (*before, *clean_ups) if one in state.tasks),
             deadline_s=spec.deadline_s if spec.deadline_s > at else 0.0,
+            starts_with=(),
             labels={**spec.labels, REVIVES: old.id},
         )
 
