@@ -443,7 +443,10 @@ class Truth:
             (Fact.OFF_THE_FLOOR, 'clear_floor', self.subjects(Fact.SILENT) - ledger.floor.keys()),
             (Fact.EVACUATING, 'evacuate', [''] * duty.is_evacuating),
             (Fact.PAUSED, 'pause_robot', duty.paused),
-            (Fact.TAKEN, 'take_control', [*filter(duty.control_of, self.bodies)]),
+            *(
+                (Fact.TAKEN, operation, [*filter(duty.control_of, self.bodies)])
+                for operation in ('take_control', 'help_take', 'help_take_over')
+            ),
             (Fact.SENT_HOME, 'send_home', duty.at_home),
             (Fact.DISMISSED, 'leave', [*filter(self.orders.is_dismissed, self.bodies)]),
             (Fact.CLOSED, 'close_lane', [lane_name(*ends) for ends in ledger.closed_lanes]),
