@@ -6,15 +6,27 @@
 import json
 
 import pytest
+from tests.virtual_plant import Plant
 
 from muster.client import RefusedError
 from muster.core.coordinator.execution.control import Control
-from muster.core.types import TaskState, separation
+from muster.core.types import Submit, TaskSpec, TaskState, separation
+from muster.execution.skills import SkillStep, ask_for_help
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.testing import VirtualTeam
 
 PLACES = {name: {'x': 3.0 * n, 'y': 0} for n, name in enumerate('abcde')}
 PLACES['out'] = {'x': -3, 'y': 0, 'kind': 'evacuation'}
+
+
+class Asks:
+    """Asks for help."""
+
+    def __init__(self, spec, world):
+        pass
+
+    def step(self, body) -> SkillStep:
+        return ask_for_help('the door is locked')
 
 
 def hall(folder, squads=1):
@@ -25,9 +37,10 @@ def hall(folder, squads=1):
         {'name': f'r{n}', 'start': at, 'squad': f's{n % squads}'} for n, at in enumerate(starts, 1)
     ]
     team = {'team': 't', 'world': 'world.yaml', 'robots': robots, 'skills': {'go_to': {}}}
+    team['skills']['ask'] = {'stops': [0, 0]}
     (folder / 'world.yaml').write_text(json.dumps(world))
     (folder / 'team.yaml').write_text(json.dumps(team))
-    return VirtualTeam(folder / 'team.yaml', start=1.8e9)
+    return VirtualTeam(folder / 'team.yaml', skills={'ask': Asks}, start=1.8e9)
 
 
 @pytest.fixture(params=[1, 2], ids=['one squad', 'two squads'])
@@ -41,6 +54,14 @@ def take_on_its_way(team, **options):
     order = team.client.submit('go_to', ['e'], robot='r1', **options)
     team.run_until(lambda: team.pose('r1').x > 1)
     team.client.perform('take_control', robot='r1')
+    team.run(4)
+    return order
+
+
+def take_its_request(team):
+    order = team.client.submit('ask', [], robot='r1')
+    team.run_until(team.client.help_requests)
+    team.client.perform('help_take', robot='r1')
     team.run(4)
     return order
 
@@ -102,6 +123,27 @@ def test_control_outlasts(team, trouble):
     assert later.wait(90).state is TaskState.DONE and not team.client.help_requests()
 
 
+@pytest.mark.parametrize('trouble', ['gap', 'restart', 'evacuation'])
+def test_a_robot_whose_request_was_taken_stays_taken_without_its_task(team, trouble):
+    order = take_its_request(team)
+    order.cancel()
+    later = team.client.submit('go_to', ['c'], robot='r1')
+    TROUBLES[trouble](team, order)
+    assert stands(team, 20)
+    (asked,) = team.client.help_requests()
+    assert (asked.robot, asked.task_id, bool(asked.helper)) == ('r1', '', True)
+    assert is_driven(team)
+    team.client.perform('help_retry', robot='r1')
+    assert later.wait(90).state is TaskState.DONE and not team.client.help_requests()
+
+
+def test_an_answer_gives_back_a_robot_whose_request_was_taken(team):
+    order = take_its_request(team)
+    team.client.perform('help_done', robot='r1')
+    later = team.client.submit('go_to', ['b'], robot='r1')
+    assert [one.wait(60).state for one in (order, later)] == [TaskState.DONE] * 2
+
+
 def test_a_restarted_robot_begins_no_work_without_a_leader(tmp_path):
     with hall(tmp_path) as team:
         take_on_its_way(team, exclusive=False)
@@ -111,6 +153,30 @@ def test_a_restarted_robot_begins_no_work_without_a_leader(tmp_path):
         team.switch_on('r1')
         assert stands(team, 30)
         assert team.simulation.robots['r1'].coordinator.replica.is_taken
+
+
+@pytest.mark.parametrize('order', ['pause', 'cancel'])
+def test_an_order_after_the_snapshot_outlasts_a_restart_without_a_leader(tmp_path, order):
+    with Plant(tmp_path, 'aaa') as team:
+        team.client.tasks()
+        replica = team.simulation.robots['r1'].coordinator.replica
+        job = json.dumps({'tag': 'job', 's': 30, 'fails': 0, 'values': {}})
+        spec = TaskSpec(kind='work', parameters=job, exclusive=False)
+        team.simulation.operators.ask(Submit('job', spec))
+        while not replica.ledger.tasks:
+            team.run(0.002)
+        (task,) = replica.ledger.tasks.values()
+        assert task.state is TaskState.PENDING
+        replica.raft.compact(replica.applied_index, replica.ledger.encode())
+        team.client.pause(hold=True) if order == 'pause' else team.client.cancel(task.id)
+        team.run(2)
+        for name in 'r1', 'r2', 'r3':
+            team.cut_power(name)
+        team.log.clear()
+        team.run(2)
+        team.switch_on('r1')
+        team.run(15)
+        assert not team.worked
 
 
 def test_an_idle_robot_is_taken_and_leaves_work_to_others(team):

@@ -457,7 +457,8 @@ def check_generated_site(seed, robots):
 
     def is_over():
         ended = sum(n for state, n in run.ledger.count_tasks().items() if state.is_final)
-        return run.agenda.now > 120.0 and ended == len(case.tasks) and not run.ledger.duty.help
+        is_helped = not (run.ledger.duty.help or team.inbox)
+        return run.agenda.now > 120.0 and ended == len(case.tasks) and is_helped
 
     run.agenda.after(0.1, act)
     run.is_over = is_over
@@ -465,7 +466,9 @@ def check_generated_site(seed, robots):
     assert is_over()
     opened = Counter(one.data['id'] for one in team.events if one.kind == 'help_requested')
     ends = ('help_answered', 'help_ended')
-    assert Counter(one.data['id'] for one in team.events if one.kind in ends) == opened
+    assert Counter(x.data['id'] for x in team.events if x.kind in ends and x.task_id) == opened
+    kinds = Counter(one.kind for one in team.events)
+    assert kinds['robot_taken'] == kinds['robot_given_back']
     return Counter(requests=len(opened), commands=team.commands) + run.bites
 
 

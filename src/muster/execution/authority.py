@@ -27,6 +27,7 @@ from muster.core.coordinator.base.effects import (
 )
 from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
+from muster.core.types import TaskSpec
 from muster.core.waits import Wait
 from muster.execution.quick_init import quick_init
 from muster.execution.results import ResultBox
@@ -98,6 +99,11 @@ class Authority:
     def standstill(self) -> Wait | None:
         """Why the body may not walk anywhere."""
         return self._cleared.standstill
+
+    @property
+    def drive(self) -> TaskSpec | None:
+        """The work in which the body would obey the person who has taken it."""
+        return self._cleared.drive
 
     def cleared(self, now: float) -> ClearZone:
         """Its newest word on that; in none once the lease has run out."""

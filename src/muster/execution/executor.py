@@ -156,6 +156,8 @@ class SkillExecutor:
         self._parts = parts = Safeguards(world, authority, zones, spots, floor, max_speed, people)
         self.pose_check = parts.pose_check
         """While it has a problem, the robot is unfit."""
+        self._standby: DeadMan | None = None
+        """Takes the commands of a person who has taken the body, until it is free for them."""
         self._skills = skills
         self._authority = authority
         self._standstill = Standstill()
@@ -189,6 +191,16 @@ class SkillExecutor:
     @guard.setter
     def guard(self, guard: FloorGuard | None) -> None:
         self._parts.floor_guard = guard
+
+    @property
+    def controls(self) -> DeadMan | None:
+        """Where a person's commands go; None while the body accepts none."""
+        return self.dead_man or self._standby
+
+    def _stand_by_for_driver(self) -> None:
+        spec = self._authority.drive if self.dead_man is None else None
+        if spec != (self._standby and self._standby.spec):
+            self._standby = spec and DeadMan(spec, DriveBounds(self.world, self._parts.body))
 
     def _follow_site(self) -> None:
         """Take the coordinator's version of the site. Zones, doors and lifts wait for the end of
@@ -239,6 +251,8 @@ class SkillExecutor:
         seen, load = parts.zone_guard.whereabouts, parts.loads.load
         if parts.people is not None and parts.people.taken_stop is not None:
             seen = structs.replace(seen, taken_stop=parts.people.taken_stop)
+        if (standby := self._standby) is not None and standby.was_told_to_move:
+            seen = structs.replace(seen, is_driver_waiting=True)
         is_riding, retreats = parts.building.is_riding, guard is not None and guard.retreat.is_on
         if (away := self._return.displacement) or retreats or is_riding or load != seen.load:
             return structs.replace(
@@ -338,6 +352,7 @@ class SkillExecutor:
         """
         site_now = now if site_now is None else site_now
         self._follow_site()
+        self._stand_by_for_driver()
         view, parts, attempt = self._check_pose(view, now, site_now), self._parts, self.execution
         if self.dead_man is not None:
             self.dead_man.tick(now)

@@ -4,8 +4,8 @@
 """Applies robots' requests for help, the answers of people, and their control of robots.
 
 A robot's own request ends with its attempt. Control belongs to the robot: it is a request without
-a task, which people see and answer whenever the robot has none of its own. An answer to either
-gives the robot back.
+a task, which people see and answer whenever the robot has none of its own. It begins when a person
+takes the robot or its request. An answer to either gives the robot back.
 """
 
 from __future__ import annotations
@@ -95,7 +95,16 @@ def begin_control(state: LedgerState, request: TakeControl, at: float) -> Applie
     if asked is not None and asked.helper not in ('', person):
         reason = f'{asked.helper} is helping {robot}; ask them, or take the request over'
         return reject(state, request.request_id, reason)
-    before = state.duty.control_of(robot)
+    taken = _take(state, robot, person, at)
+    detail = f'{robot} stops, so that a person can drive it'
+    change = Change('robot_ordered', robot=robot, detail=detail)
+    accepted = accept(state, request.request_id, '', change)
+    return replace(accepted, changes=(*accepted.changes, *taken))
+
+
+def _take(state: LedgerState, robot: str, person: str, at: float) -> tuple[Change, ...]:
+    """Give a person a robot, with its own request if it has one."""
+    asked, before = _open_request(state, robot), state.duty.control_of(robot)
     control = before or HelpRequest(
         id=f'{robot}.control.{state.duty.number + 1}',
         robot=robot,
@@ -108,11 +117,7 @@ def begin_control(state: LedgerState, request: TakeControl, at: float) -> Applie
     )
     state.change_orders(robot, control=control, takeover=0, driver='')
     _set_helper(state, asked or control, person)
-    detail = f'{robot} stops, so that a person can drive it'
-    change = Change('robot_ordered', robot=robot, detail=detail)
-    accepted = accept(state, request.request_id, '', change)
-    taken = () if before else (Change('robot_taken', robot=robot, data={'by': person}),)
-    return replace(accepted, changes=(*accepted.changes, *taken))
+    return () if before else (Change('robot_taken', robot=robot, data={'by': person}),)
 
 
 def answer_help(state: LedgerState, command: AnswerHelp) -> Applied:
@@ -133,8 +138,11 @@ def answer_help(state: LedgerState, command: AnswerHelp) -> Applied:
     if action in ('take', 'take_over', 'release'):
         is_taken = action != 'release'
         _set_helper(state, request, person if is_taken else '')
+        is_lasting = is_taken and state.all_have(Feature.KEPT_FACTS)
+        taken = _take(state, command.robot, person, command.at) if is_lasting else ()
         change = _about(request, 'help_taken' if is_taken else 'help_released', by=person)
-        return accept(state, command.request_id, task_id, change)
+        accepted = accept(state, command.request_id, task_id, change)
+        return replace(accepted, changes=(*accepted.changes, *taken))
     if task_id:
         _update(state, replace(request, helper=person, answer=action))
     data = {'by': person, 'action': action, 'waited_s': _waited_s(request, command.at)}

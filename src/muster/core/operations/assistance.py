@@ -56,10 +56,11 @@ ROWS = (
     _answer(
         'take',
         _HELPING,
-        'Take the request of ROBOT, so that only you can answer it or drive the robot.',
+        'Take the request of ROBOT, so that only you can answer it or drive the robot.\n\n'
+        'The robot stays taken until a person answers, even if its task ends.',
     ),
     _answer('take_over', _HELPING, 'Take it even if another person has it.', 'take --over'),
-    _answer('release', 'anybody may help again', 'Leave the request of ROBOT to other people.'),
+    _answer('release', 'anybody may help again', 'Leave ROBOT and its request to other people.'),
     _answer('retry', '{robot} goes on', 'Have ROBOT try its task or step again, or give it back.'),
     _answer('skip', '{task} goes on', 'Have ROBOT go on with the next step of its mission.'),
     _answer('done', '{task} is done', 'Mark the whole task of ROBOT as done.'),

@@ -197,8 +197,8 @@ ROWS = (
             'Stop ROBOT, so that only you move it, until `muster assist retry` gives it back.\n\n'
             'This opens a request for help that you have taken. The robot keeps its task, and may '
             "set its load down where that is in nobody's way. It stays yours when the task ends, "
-            'and after a restart or a gap in the radio. During a `once` step, a command or work '
-            'with partners, it stands but cannot be driven.',
+            'and after a restart or a gap in the radio. A `once` step, a command or work with '
+            'partners goes on where the robot stands, until you drive it.',
         ),
     ),
     Operation(

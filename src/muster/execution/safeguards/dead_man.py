@@ -44,7 +44,8 @@ class DeadMan:
             terms = msgspec.json.decode(spec.parameters, type=_Terms)
         except UNREADABLE as error:
             raise ConfigurationError(f'the terms of driving cannot be read: {error}') from error
-        self.person = terms.by
+        self.spec, self.person = spec, terms.by
+        self.was_told_to_move = False
         self._speed = terms.speed
         self.bounds = bounds
         self._ticket = ('', -math.inf)
@@ -63,6 +64,7 @@ class DeadMan:
         is_finite = math.isfinite(math.hypot(wish.vx, wish.vy, wish.wz))
         counts = is_finite and ticket == expected and now < issued_at + HOLD_S
         self._wish, self._until = (wish, issued_at + HOLD_S) if counts else (STANDING, -math.inf)
+        self.was_told_to_move |= self._wish != STANDING
         return counts
 
     def tick(self, now: float) -> None:

@@ -146,14 +146,14 @@ class OperationServer:
                 raise CommandRefusedError(UNSIGNED)
             self._check_signature(self._verifier, request)
         executor, person = self._executor(), person_of(request.request_id[:ID_LENGTH])
-        control = rules.allow_driving(executor.dead_man if executor else None, person)
-        assert executor is not None and executor.execution is not None
+        control = rules.allow_driving(executor.controls if executor else None, person)
+        work = executor.execution if executor else None
         wish, response.challenge = (
             Twist2D(request.x, request.y, request.yaw),
             secrets.token_hex(16),
         )
         counts = control.command(wish, request.challenge, response.challenge, steady_now())
-        response.is_pending, response.message = not counts, executor.execution.last.activity
+        response.is_pending, response.message = not counts, work.last.activity if work else ''
 
     def _show(self, request: OperateBody.Request, response: OperateBody.Response) -> None:
         """The message is the picture's age [s], a space, and the JPEG in base64. It needs no

@@ -173,7 +173,7 @@ def drive(link: VirtualLink, robot: RobotId, command: DriveCommand, by: str) -> 
     """Hand one command to the robot's dead-man control."""
 
     def act(body: KinematicBody, executor: SkillExecutor) -> DriveState:
-        control = rules.allow_driving(executor.dead_man, person_of(f'{by}/'))
+        control = rules.allow_driving(executor.controls, person_of(f'{by}/'))
         wish, ticket = Twist2D(command.vx, command.vy, command.wz), secrets.token_hex(16)
         counts = control.command(wish, command.ticket, ticket, link.run.robots[robot].now().steady)
         return DriveState(ticket, counts, body.last.activity)

@@ -23,6 +23,7 @@ from muster.simulation.referees.checker import Checker, Report, Run
 
 LOOK_S, HEAR_S = 0.25, 3.0
 SLACK_M = 0.1
+TAKES = ('take', 'take_over')
 GIVES_BACK = ('retry', 'skip', 'done', 'give_up')
 
 
@@ -52,7 +53,7 @@ class ControlChecker(Checker):
         name, answer = request.robot, ledger.answer_to(request.request_id)
         if not (answer and answer.accepted and ledger.all_have(Feature.KEPT_FACTS)):
             return
-        if isinstance(request, AnswerHelp):
+        if isinstance(request, AnswerHelp) and request.action not in TAKES:
             if request.action in GIVES_BACK:
                 self._taken.pop(name, None)
         elif name in self._bodies and name not in self._taken:

@@ -87,6 +87,9 @@ class ClearZone(msgspec.Struct, frozen=True):
     """A mission waits between two steps, and the body is to walk back to its place for that."""
     people_go_first: bool = False
     """The site is being evacuated, so the body leaves its path to anybody who walks there."""
+    drive: TaskSpec | None = None
+    """The work in which it would obey the person who has taken it. Until that begins, the body
+    takes their commands without moving, and reports `Whereabouts.is_driver_waiting`."""
 
 
 class OfflinePermit(msgspec.Struct, frozen=True):

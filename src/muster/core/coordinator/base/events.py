@@ -100,6 +100,8 @@ class Whereabouts(msgspec.Struct, frozen=True):
     displacement: Displacement | None = None
     taken_stop: Pose2D | None = None
     """Its next stop, while it waits for a person who stands there."""
+    is_driver_waiting: bool = False
+    """The person of `ClearZone.drive` has told it to move."""
 
 
 class BodySensed(msgspec.Struct, frozen=True):

@@ -315,6 +315,12 @@ class Replica:
             record for record in stored if not isinstance(record, Boot | Told | Left | DoneAlone)
         )
         self.raft = RaftNode(config, members, rng, now)
+        self._stored_index = self.raft.log.last_index
+
+    @property
+    def is_outdated(self) -> bool:
+        """The ledger lacks entries from before a restart, which wait until somebody leads."""
+        return self.applied_index < min(self._stored_index, self.raft.log.last_index)
 
     @property
     def leader(self) -> RobotId:

@@ -6,6 +6,9 @@
 The ledger has that state, and the robot's disk has a copy for the time between a restart and the
 next leader. A robot that can stop its task is driven under that attempt, through `help`. One
 without a task is driven in an errand.
+
+A `once` step, a station's command and work with partners cannot be stopped and resumed. They go on
+where the robot stands, until the person tells it to move. That ends the attempt.
 """
 
 from __future__ import annotations
@@ -19,8 +22,10 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.execution.help import NOTED_M, REDRIVE_S, drive_spec
 from muster.core.ledger.help_requests import TAKEN_REASON
-from muster.core.types import HelpRequest, Pose2D, separation
+from muster.core.types import HelpRequest, Pose2D, TaskSpec, separation
 from muster.core.waits import Wait, WaitKind
+
+DRIVEN_AWAY = 'an operator drives the robot away'
 
 
 class Control:
@@ -52,12 +57,16 @@ class Control:
             return None
         return Wait(WaitKind.HELP, self._driver, f'{self._config.me}: {TAKEN_REASON}')
 
+    @property
+    def drive(self) -> TaskSpec | None:
+        """The work in which the body obeys the person, if anybody has the request."""
+        return drive_spec(self._config, self._driver, 0, keeps_load=True) if self._driver else None
+
     def set_out(self, now: float) -> Running | None:
-        """Return the errand in which the body obeys the person, if anybody has the request."""
-        if not self._driver or now < self._drive_at:
+        """Return that work as an errand."""
+        if (spec := self.drive) is None or now < self._drive_at:
             return None
         self._drives, self._drive_at = self._drives + 1, now + REDRIVE_S
-        spec = drive_spec(self._config, self._driver, 0, keeps_load=True)
         return Running(self._name, self._drives, spec, wait=self.wait, errand=Errand.DRIVEN)
 
     def reason_to_stop(self, running: Running) -> str:

@@ -13,6 +13,7 @@ from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.together import next_together
 from muster.core.coordinator.execution.backlog import Backlog
 from muster.core.coordinator.execution.charging import Prospect
+from muster.core.coordinator.execution.control import DRIVEN_AWAY
 from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.energy.last_stop import MARGIN
 from muster.core.coordinator.execution.heartbeats import Heartbeats
@@ -186,10 +187,26 @@ class Errands:
     def reason_to_end_task(self, running: Running) -> str:
         return (
             self.stations.reason_to_stop
+            or self._reason_to_obey_driver(running)
             or self.reason_to_go_charging(running)
             or self.backlog.reason_to_interrupt(running, self._chosen)
             or self._reason_to_work_meanwhile(running)
         )
+
+    def can_resume(self, running: Running) -> bool:
+        """Return whether a task could go on after a person has driven its robot away."""
+        task, mission = self._ledger.tasks.get(running.task_id), self.mission
+        if task is None or task.sets_out_together:
+            return False
+        if mission is None or mission.clear.is_walking:
+            return True
+        return not (
+            self.is_at_once_step() if mission.is_body_busy else mission.needs_robot_in_place
+        )
+
+    def _reason_to_obey_driver(self, running: Running) -> str:
+        is_wanted = self.state.whereabouts.is_driver_waiting and self.state.control.is_taken
+        return DRIVEN_AWAY if is_wanted and not self.can_resume(running) else ''
 
     def _reason_to_work_meanwhile(self, running: Running) -> str:
         is_in_order = self._ledger.duty.orders_of(self._config.me).is_in_order
@@ -274,7 +291,10 @@ class Errands:
         return state.has_lease and not (is_paused or is_busy)
 
     def be_driven(self) -> Running | None:
-        return self.state.control.set_out(self.now.work) if self.state.may_be_driven() else None
+        errand = self.state.control.set_out(self.now.work) if self.state.may_be_driven() else None
+        if errand is not None:  # No machine or partner may count on the robot while it is driven.
+            self.unloading.report_end()
+        return errand
 
     def reason_to_end_driving(self, running: Running) -> str:
         state = self.state

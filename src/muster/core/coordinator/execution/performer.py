@@ -231,12 +231,12 @@ class Performer:
             return
         if running.is_suspended or running.stopping_because or state.help.is_being_taken:
             return
+        if not self._errands.can_resume(running):
+            return
+        state.help.is_being_taken = True
         if mission is None or mission.is_body_busy:
-            if not self._errands.is_at_once_step():
-                state.help.is_being_taken = True
-                self._outbox.stop(StopTask(running.task_id, running.attempt, 'it is taken over'))
-        elif not mission.needs_robot_in_place:
-            state.help.is_being_taken = True
+            self._outbox.stop(StopTask(running.task_id, running.attempt, 'it is taken over'))
+        else:
             end = SkillEnded(running.task_id, running.attempt, Outcome.STOPPED, '')
             state.help.ask(running, end, mission.step, state.report, now)
 
@@ -359,7 +359,10 @@ class Performer:
             self._end_mission(mission, end, work_now)
         may_retreat = not self._config.radio.retreat_m or activities.may_retreat(self._errands)
         people_go_first = self._config.people is not None and self._errands.is_alarmed()
-        self._way.permit(may_retreat, must_return, people_go_first)
+        drive = self.state.control.drive
+        if drive is not None and not (self.state.may_be_driven() and self.state.report.is_fit):
+            drive = None
+        self._way.permit(may_retreat, must_return, people_go_first, drive)
         hold = self._wait_for_control()
         if not hold and not (mission is not None and mission.clear.is_walking):
             hold = self._stations.standstill(self.state.report.pose)
@@ -399,7 +402,8 @@ class Performer:
 
     def _would_work_alone(self, now: Instant) -> bool:
         is_paused = self.state.evacuation.must_stand or bool(self._replica.ledger.duty.team_pause)
-        is_paused |= self.is_crossing(now.steady)
+        # An outdated ledger may lack a pause, an evacuation or the end of a task.
+        is_paused |= self._replica.is_outdated or self.is_crossing(now.steady)
         return not (is_paused or self._way.is_stuck or self.state.unwilling(now))
 
     def next_tick(self) -> float:

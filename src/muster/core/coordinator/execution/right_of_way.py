@@ -46,7 +46,7 @@ from muster.core.ledger.state import ZONE, Reservation
 from muster.core.ledger.task import Task
 from muster.core.progress.recovery import STALL_S
 from muster.core.queues import Urgency
-from muster.core.types import Pose2D, Standing, TaskId
+from muster.core.types import Pose2D, Standing, TaskId, TaskSpec
 from muster.core.waits import Wait
 
 FIRST = 255
@@ -72,7 +72,7 @@ class RightOfWay:
         self.standstill: Wait | None = None
         self._must_tell = bool(ledger.duty.number)
         """The body may have been told otherwise in another squad."""
-        self._permits = True, False, False
+        self._permits: tuple[bool, bool, bool, TaskSpec | None] = True, False, False, None
         self._asked_for = ''
         self._passed: tuple[TaskId, int] | None = None
         """The newest attempt during which the body was in a zone."""
@@ -116,9 +116,11 @@ class RightOfWay:
         is_own = mine is not None and mine.is_granted and mine.names == (seen.zone,)
         return seen.zone if seen.is_inside and not is_own else ''
 
-    def permit(self, may_retreat: bool, must_return: bool, people_go_first: bool) -> None:
+    def permit(
+        self, may_retreat: bool, must_return: bool, people_go_first: bool, drive: TaskSpec | None
+    ) -> None:
         """Set the fields of `ClearZone` with these names. The next `tick` tells the body."""
-        permits = may_retreat, must_return, people_go_first
+        permits = may_retreat, must_return, people_go_first, drive
         self._must_tell |= permits != self._permits
         self._permits = permits
 

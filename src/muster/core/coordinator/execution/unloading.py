@@ -151,8 +151,12 @@ class Unloading:
             self._opening_until = now + OPEN_S  # Stopped hands open only after the release.
         is_opening = now < self._opening_until
         if self._claims.withheld and not (is_opening or (self.is_busy and report.is_fit)):
-            self._claims.withheld = ''
-            self._claims.hurry()
+            self.report_end()
+
+    def report_end(self) -> None:
+        """Let the leader hear of the attempt's end, even if the hands still hold its load."""
+        self._claims.withheld = ''
+        self._claims.hurry()
 
     def set_out(self, now: float) -> Running | None:
         """The walk to a clear spot, if the body has named one, or the drop that it needs."""
