@@ -231,9 +231,11 @@ def test_a_cloud_shows_where_somebody_stands():
 @pytest.mark.parametrize('make', [scanner, lambda: livox(rays=4000)], ids=['scan', 'cloud'])
 def test_a_lidar_alone_lets_somebody_who_crosses_go_first(make, people):
     with lone_robot(people=people) as robot:
-        make().fit(robot, things := [None, (6, -9, 0, 6.2, 9, 3)])
-        for y in np.arange(-4.5, 2, 0.1):
-            things[0] = box(1.83, 1.8, 0.34, 0.34, y)
+        make().fit(robot, things := [box(9), (7, -9, 0, 7.2, 9, 3)])
+        robot.walked(4)
+        x = robot.at.real + 1.5
+        for y in np.arange(-3.5, 2, 0.1):
+            things[0] = box(x - 0.17, 1.8, 0.34, 0.34, y)
             has_walked = robot.walked(0.1) > 0
-            assert not has_walked or abs(complex(2, y) - robot.at) > 0.55
+            assert not has_walked or abs(complex(x, y) - robot.at) > 0.55
         assert robot.walks()
