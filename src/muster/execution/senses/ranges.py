@@ -206,7 +206,7 @@ class RangeInputs:
     @property
     def walls(self) -> Floor | None:
         """The solids of the map on the robot's level."""
-        return self._site and floor_of(self._site.world, self._odometry.pose.level)
+        return floor_of(self._site.world, self._odometry.pose.level) if self._site else None
 
     @property
     def scanned(self) -> ScannedFloor | None:
