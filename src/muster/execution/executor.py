@@ -199,8 +199,10 @@ class SkillExecutor:
 
     def _stand_by_for_driver(self) -> None:
         spec = self._authority.drive if self.dead_man is None else None
-        if spec != (self._standby and self._standby.spec):
-            self._standby = spec and DeadMan(spec, DriveBounds(self.world, self._parts.body))
+        if spec is None:
+            self._standby = None
+        elif self._standby is None or self._standby.spec != spec:
+            self._standby = DeadMan(spec, DriveBounds(self.world, self._parts.body))
 
     def _follow_site(self) -> None:
         """Take the coordinator's version of the site. Zones, doors and lifts wait for the end of
