@@ -10,7 +10,7 @@ import pytest
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.zones import Narrows, Zones
-from muster.core.types import Pose2D
+from muster.core.types import Outcome, Pose2D
 from muster.execution.authority import Authority
 from muster.execution.gate import LOOKS_S, ZoneGuard
 from muster.execution.skills import BodyView, SkillStep, Twist2D
@@ -41,6 +41,16 @@ def test_a_body_that_may_enter_walks_on() -> None:
         assert gate.let(AHEAD, Pose2D(x, 0), OPEN) == AHEAD
         assert gate.wait_at is None
     assert gate.whereabouts == Whereabouts('', False, 5)
+
+
+@pytest.mark.parametrize('outcome', [None, Outcome.SUCCEEDED])
+@pytest.mark.parametrize(('x', 'zone'), [(19.3, 'aisle'), (19.5, '')])
+def test_a_body_that_stops_just_behind_a_zone_may_truly_be_in_it(x, zone, outcome) -> None:
+    gate = ZoneGuard(ZONES)
+    gate.let(AHEAD, Pose2D(19.0, 0), OPEN)
+    for _ in range(2):
+        gate.let(SkillStep(outcome=outcome), Pose2D(x, 0), OPEN)
+        assert gate.whereabouts == Whereabouts(zone, bool(zone), 5)
 
 
 @pytest.mark.parametrize(

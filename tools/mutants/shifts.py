@@ -193,7 +193,7 @@ SHIFTS = (
     Mutant(
         'gives a zone back while it stands at its edge',
         'execution/gate.py',
-        'if is_under_way and not zone and',
+        'if is_unsure and not zone and',
         'if walks and not zone and',
         _stored('robot_stops_at_the_edge_of_a_lift'),
     ),

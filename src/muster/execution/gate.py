@@ -102,11 +102,12 @@ class ZoneGuard:
         walks = speed > 0.0
         ahead = speed_limit.ahead(here, step.command, max(LOOKS_S * speed, LOOKS_M * walks))
         zone, metres = self._zones.at(here), math.inf
-        # A body whose walk was broken off stands wherever that happened, perhaps on the edge.
+        # A body may stand on the edge if its walk was broken off, or has led through the zone.
         # One that waits for a door or a lift has stopped where it was meant to.
-        is_broken_off = step.outcome not in (None, Outcome.SUCCEEDED) and not awaits_building
-        is_under_way = walks or step.path or is_broken_off
-        if is_under_way and not zone and self._is_at_edge(here, ahead, word.zone):
+        is_broken_off = step.outcome not in (None, Outcome.SUCCEEDED)
+        may_stand_on_edge = (is_broken_off or self.whereabouts.is_inside) and not awaits_building
+        is_unsure = walks or step.path or may_stand_on_edge
+        if is_unsure and not zone and self._is_at_edge(here, ahead, word.zone):
             zone = word.zone
         is_inside = bool(zone)
         if not is_inside and (walks or step.path):
