@@ -133,6 +133,36 @@ def test_a_queue_waits_outside_for_a_long_cycle(tmp_path, loses_leader):
         assert [plant.finish(one).attempt for one in visits] == [1, 1]
 
 
+def test_a_robot_without_a_leader_stops_before_a_reach(tmp_path):
+    with shop(tmp_path) as plant:
+        plant.client.submit_mission([CYCLE | {'duration_s': 200}], robot='r3')
+        number = start(plant)
+        robot = min({'r1', 'r2'} - {plant.leader})
+        options = {'robot': robot, 'exclusive': False}
+        visit = plant.client.submit('go_to', ['press'], **options)
+        plant.run(2)
+        plant.inject('roaming', robot, severity=45, period_s=9000, duration_s=45)
+        plant.run(40)
+        assert 1.25 < off(plant, robot) < 2
+        plant.run(10)
+        plant.client.report_command('press', number, 'done')
+        plant.finish(visit)
+
+
+def test_robots_without_a_leader_leave_work_in_a_reach_for_later(tmp_path):
+    with shop(tmp_path) as plant:
+        options = {'robot': 'r1', 'exclusive': False, 'earliest_start': plant.now + 15}
+        visit = plant.client.submit('go_to', ['press'], priority=200, **options)
+        plant.client.submit('go_to', ['conveyor'], **options)
+        plant.run(1)
+        for robot in 'r2', 'r3':
+            plant.switch_off(robot)
+        plant.run(35)
+        assert off(plant, 'r1', 'conveyor') < 0.3
+        plant.switch_on('r2')
+        plant.finish(visit)
+
+
 def test_a_route_goes_round_a_machine_that_runs(tmp_path):
     with Plant(tmp_path, 'aaa', stations={'press': {'reach_m': 3}}) as plant:
         plant.client.submit_mission([CYCLE], robot='r3')

@@ -6,6 +6,9 @@ I9).
 
 While a skill's path is clear of other robots, the skill steers, within a wide strip along that
 path. Otherwise the traffic controller plans a route, and the guard steers along it.
+
+A body that senses its neighbours walks on without held floor while it has no leader. It cannot
+know which machines run then, so it keeps out of the reach of all (invariant I21).
 """
 
 from __future__ import annotations
@@ -25,7 +28,7 @@ from muster.core.floor.planning.people_costs import WORTH_A_DETOUR_S
 from muster.core.progress.obstructions import wait_for
 from muster.core.site.sizes import whole_cm
 from muster.core.site.zones import Zones
-from muster.core.types import Pose2D, TaskSpec
+from muster.core.types import Pose2D, TaskSpec, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.held_floor import HeldFloor
 from muster.execution.itinerary import Itinerary, ItineraryReader
@@ -68,6 +71,7 @@ class FloorGuard:
         permit: GrantFloor | None,
         rules: RuleKeeper | None = None,
         pose_check: PoseCheck | None = None,
+        reaches: Callable[[], Sequence[tuple[Pose2D, float]]] = tuple,
     ) -> None:
         self.request: FloorRequest | None = None
         """For the coordinator. Replaced as a whole, so any thread may read it."""
@@ -86,6 +90,7 @@ class FloorGuard:
         self._zones = zones
         self._rules = rules
         self._pose_check = pose_check
+        self._reaches = reaches
         self._stops = ImpliedStops()
         self._reader = ItineraryReader(zones)
         self._permit = permit
@@ -310,12 +315,23 @@ class FloorGuard:
         if self._is_enforced and speed:
             must_stand = (self._has_lapsed and not self.retreat.is_on) or self._is_recalled
             share = 0.0 if must_stand else held.allowed_share(here, wish)
+        elif speed and self._enters_reach(here, held.stops_at(here, wish)):
+            share = 0.0
         self._command = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
         if share * speed:
             self._walked_at = now
             if self._config.stopping_m(share * speed) > TRACK_M:
                 self._strode_at = now
         return share
+
+    def _enters_reach(self, here: Pose2D, stops_at: complex) -> bool:
+        """Whether a walk leads into a machine's reach, or deeper into it."""
+        line, body_m = (complex(here.x, here.y), stops_at), self._config.spacing_m / 2
+        return any(
+            geometry.enters(line, (complex(at.x, at.y), metres + body_m))
+            for at, metres in self._reaches()
+            if separation(here, at) < math.inf
+        )
 
     def _return_floor(
         self, held: HeldFloor, view: BodyView, is_idle: bool, zone: str, now: float

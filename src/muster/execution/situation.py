@@ -73,8 +73,9 @@ class Safeguards:
         self.loads = LoadKeeper(world, zones, authority)
         self.rules = RuleKeeper(world, self.body)
         self.pose_check = PoseCheck(self.body)
+        reaches = self.loads.stations.reaches
         self.floor_guard = (
-            FloorGuard(floor, zones, authority.floor, self.rules, self.pose_check)
+            FloorGuard(floor, zones, authority.floor, self.rules, self.pose_check, reaches)
             if floor
             else None
         )

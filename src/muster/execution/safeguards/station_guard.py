@@ -147,6 +147,11 @@ class StationGuard:
         places = self._tracker.places
         return [places[name] for name in self._rules.stations if name in places]
 
+    def reaches(self) -> list[tuple[Pose2D, float]]:
+        """Return the place of each station, and how far [m] its machine reaches."""
+        places = self._tracker.places
+        return [(places[k], metres) for k, metres in self._rules.reaches.items() if k in places]
+
     def _open_to_hands(self) -> set[str]:
         last = self._tracker.place_of_load(self._attempt)
         return {*self._admitted, *self._rules.named, *self._sources.intersection([last])}

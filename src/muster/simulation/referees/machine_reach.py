@@ -5,7 +5,7 @@
 
 No robot's centre is within a machine's reach when its command is issued or sent, or while it runs.
 The mission's own robot may be, if the command's step allows that. A robot is excused for as long
-as the team cannot know where it is or control where it goes, and for the rest of that command.
+as the team cannot know where it is, and for the rest of that command.
 """
 
 from __future__ import annotations
@@ -72,12 +72,8 @@ class ReachChecker(Checker):
     def _follow(self, body: KinematicBody) -> None:
         robot, now, links = body.robot, self._run.agenda.now, self._run.links
         is_carried = not separation(self._poses.get(robot, body.pose), body.pose) < CARRIED_M
-        has_moved = self._poses.get(robot, body.pose) != body.pose
         self._poses[robot] = body.pose
-        is_unguided = (
-            has_moved and self._run.terrain.shows_neighbours and not links.linked_s(robot)
-        )
-        if is_carried or is_unguided:
+        if is_carried:
             self._unknown_since[robot] = now
         elif min(now - self._unknown_since.get(robot, now), links.linked_s(robot)) > REPORT_S:
             del self._unknown_since[robot]

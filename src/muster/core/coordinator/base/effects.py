@@ -143,6 +143,8 @@ class RuleHands(msgspec.Struct, frozen=True):
     inherited: tuple[tuple[TaskId, Cargo], ...] = ()
     """The loads that the ledger has in these hands from an earlier process. `Cargo.is_kept` says
     here that a load is to be set down. One without an event is a grasp that may have begun."""
+    reaches: dict[str, float] = {}
+    """[m] from each station that its machine reaches. A body enters that only on held floor."""
 
 
 class SwitchSite(msgspec.Struct, frozen=True):

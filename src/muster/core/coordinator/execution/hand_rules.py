@@ -51,6 +51,7 @@ class HandRules:
             busy=tuple(name for name, one in ledger.stations.items() if one.open_command),
             keeps_reports=True,
             inherited=self._inherited or (),
+            reaches={k: x.reach.metres for k, x in config.stations.items() if x.reach},
         )
         if rules != self._told:
             self._told = rules

@@ -36,7 +36,17 @@ from muster.core.coordinator.leaderless.deeds import Deeds
 from muster.core.ledger.commands import CreditTask
 from muster.core.ledger.ranking.shortlist import Shortlist
 from muster.core.ledger.task import Task, digest, wants_credit
-from muster.core.types import Instant, Outcome, RobotId, Severity, TaskId, TaskSpec, TaskState
+from muster.core.stations import steps_of
+from muster.core.types import (
+    Instant,
+    Outcome,
+    RobotId,
+    Severity,
+    TaskId,
+    TaskSpec,
+    TaskState,
+    separation,
+)
 
 PriceAlone: TypeAlias = Callable[[Sequence[Task], Sequence[Task], float], Sequence[Price | None]]
 """Scores and places of some tasks in a path of others, planned at a node time."""
@@ -265,6 +275,7 @@ class Alone:
             if not task.spec.exclusive
             and not task.group
             and task.id not in self._failed
+            and not self._leads_into_reach(task.spec)
             and task.spec.earliest_start_s <= horizon
             and all(
                 one in done or tasks[one].state is TaskState.DONE for one in task.spec.predecessors
@@ -273,6 +284,17 @@ class Alone:
         claims = consensus.claims
         self._offered = {one for one in offered if one not in claims or not claims[one].is_over}
         return offered
+
+    def _leads_into_reach(self, spec: TaskSpec) -> bool:
+        """Without a leader, the body would stop before the reach of a station's machine."""
+        roadmap, stations = self._config.roadmap, self._config.stations
+        stops = [roadmap.pose_of(stop) for step in steps_of(spec) for stop in step.stops]
+        return any(
+            separation(at, roadmap.places[name]) < one.reach.metres
+            for name, one in stations.items()
+            if one.reach and name in roadmap.places
+            for at in filter(None, stops)
+        )
 
     def _price(self, path: Sequence[TaskId], lots: Sequence[TaskId]) -> Sequence[Price | None]:
         tasks = self._ledger.tasks
