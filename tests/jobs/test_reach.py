@@ -151,13 +151,13 @@ def test_a_robot_without_a_leader_stops_before_a_reach(tmp_path):
 
 def test_robots_without_a_leader_leave_work_in_a_reach_for_later(tmp_path):
     with shop(tmp_path) as plant:
-        options = {'robot': 'r1', 'exclusive': False, 'earliest_start': plant.now + 15}
+        options = {'robot': 'r1', 'exclusive': False, 'earliest_start': plant.now + 90}
         visit = plant.client.submit('go_to', ['press'], priority=200, **options)
         plant.client.submit('go_to', ['conveyor'], **options)
         plant.run(1)
         for robot in 'r2', 'r3':
             plant.switch_off(robot)
-        plant.run(35)
+        plant.run(110)
         assert off(plant, 'r1', 'conveyor') < 0.3
         plant.switch_on('r2')
         plant.finish(visit)

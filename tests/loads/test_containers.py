@@ -3,6 +3,8 @@
 
 """A part goes into the container that was named, or into none."""
 
+from contextlib import contextmanager
+
 import pytest
 from tests.virtual_plant import SPURS, step, write_plant
 
@@ -12,10 +14,12 @@ from muster.testing import VirtualTeam
 X, Y, _ = SPURS['gauge']
 FILL = step('pick', 'conveyor'), step('drop', 'gauge', into='box_1')
 WAIT = step('pick', 'conveyor'), step('go_to', 'gauge'), step('confirm'), step('drop', 'bin')
+PLAIN = step('pick', 'conveyor'), step('drop', 'gauge')
+GEAR = {'parcel': 'gear'}
 
 
-def shop(folder, loads, **fields):
-    handling = {'sight_m': 4, 'containers': ['box_*'], 'release_s': 2}
+def shop(folder, loads, sees=True, **fields):
+    handling = {'sight_m': 4, 'containers': ['box_*'], 'release_s': 2, 'recognises_loads': sees}
     file = write_plant(folder, **fields)
     return VirtualTeam(file, loads={'gear': 'conveyor', **loads}, handling=handling)
 
@@ -72,3 +76,49 @@ def test_the_contents_of_a_box_do_not_keep_it_in_the_hands(tmp_path):
         order.cancel()
         team.run(6)
         assert team.locate_load('box_1').place == 'bin' and inside(team) == {'gear': 'box_1'}
+
+
+@contextmanager
+def filled_box(folder, sees=True, **fields):
+    with shop(folder, {'box_1': 'gauge', 'pin': 'bin'}, sees, **fields) as team:
+        team.client.submit_mission([step('pick', 'bin'), FILL[1]]).wait(120)
+        assert inside(team) == {'pin': 'box_1'}
+        yield team
+
+
+@pytest.mark.parametrize('at', ['gauge', (X, Y + 0.3), (X + 0.5, Y), (X, Y - 0.4)])
+def test_a_drop_without_into_steps_aside_from_a_box_that_no_order_names(tmp_path, at):
+    with shop(tmp_path, {'box_2': at}) as team:
+        task = team.client.submit('carry_parcel', ['conveyor', 'gauge'], parameters=GEAR).wait(120)
+        assert (task.state, task.attempt) == (TaskState.DONE, 1)
+        assert_lies_clear(team)
+        assert team.locate_load('gear').place == listed(team).holder == 'gauge'
+
+
+@pytest.mark.parametrize('sees', [True, False])
+@pytest.mark.parametrize('stations', [{}, {'gauge': {'capacity': 3, 'count': 1}}])
+def test_a_drop_without_into_steps_aside_from_a_known_box(tmp_path, sees, stations):
+    with filled_box(tmp_path, sees, stations=stations) as team:
+        task = team.client.submit_mission(PLAIN).wait(120)
+        assert (task.state, task.attempt) == (TaskState.DONE, 1)
+        assert inside(team) == {'pin': 'box_1'} and team.locate_load('gear').place == 'gauge'
+
+
+@pytest.mark.parametrize('sees', [True, False])
+def test_the_hands_stay_closed_over_a_known_box_whatever_a_drop_does(tmp_path, monkeypatch, sees):
+    monkeypatch.setattr('muster.skills.handling.placing.Placing.spot', lambda *_: None)
+    with filled_box(tmp_path, sees) as team:
+        task = team.client.submit_mission(PLAIN).wait(400)
+        assert task.state is TaskState.FAILED and 'box_1' in task.detail
+        team.run_until(lambda: not team.locate_load('gear').carrier, 60)
+        assert inside(team) == {'pin': 'box_1'}
+
+
+@pytest.mark.parametrize('sees', [True, False])
+def test_a_part_that_is_given_up_is_carried_clear_of_a_known_box(tmp_path, sees):
+    with filled_box(tmp_path, sees, stations={'gauge': {'capacity': 3, 'count': 1}}) as team:
+        order = team.client.submit_mission(PLAIN)
+        team.run_until(lambda: team.locate_load('gear').pose.y > Y - 0.6, 120)
+        order.cancel()
+        team.run_until(lambda: not team.locate_load('gear').carrier, 60)
+        assert inside(team) == {'pin': 'box_1'}

@@ -106,6 +106,8 @@ class Access(msgspec.Struct, frozen=True, omit_defaults=True):
     """Loads that take no room at its destination, because they are in a container."""
     was_full: bool = False
     """An earlier attempt has seen the destination full."""
+    containers: dict[str, Stop | None] = {}
+    """Loads that are known to be containers, each with where it lies unless it is carried."""
 
 
 NO_ACCESS = Access()

@@ -232,6 +232,9 @@ class BodyView:
     container: str = ''
     """In a drop with `into`: the load that is to receive it. The hands open only within 0.6 m of
     that, and if no other load is as near."""
+    keep_clear: tuple[Pose2D, ...] = ()
+    """Near the stop of a drop without `into`: the loads that are or may be containers. The hands
+    do not open within 0.85 m of one that is known to be."""
 
 
 @quick_init

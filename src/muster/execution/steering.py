@@ -128,6 +128,7 @@ class Steering:
             handed_over=parts.loads.tracker.handed_over(work),
             loads=parts.loads.tracker.owed_by(work, view),
             container=parts.loads.stations.container_of(work),
+            keep_clear=parts.loads.stations.keep_clear(work, view),
             radius_m=parts.body.radius_m,
             patience_s=parts.authority.recovery.obstacle.fail_s,
             carrying=guard.load.carrying if guard is not None else Carrying.UNMANAGED,

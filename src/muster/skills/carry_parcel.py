@@ -17,10 +17,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from msgspec import structs
+
 from muster.core.loads import LIES_AT_M, UNNAMED
-from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec, separation
 from muster.execution.safeguards.load_tracker import hands_of, is_in_hands, loads_in_sight
-from muster.execution.safeguards.lying_loads import receives, rivals_of
+from muster.execution.safeguards.lying_loads import CLEAR_M, receives, rivals_of
 from muster.execution.skill_parameters import Parameter
 from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.execution.values import replace
@@ -44,6 +46,7 @@ from muster.skills.handling.identity import (
     with_assumption,
     without_room,
 )
+from muster.skills.handling.placing import Placing
 from muster.skills.navigation import Getting, Leg, Navigator
 from muster.skills.parameters import parameter_of, parcels_of_others
 from muster.skills.routing import Router, gap
@@ -116,6 +119,8 @@ class CarryParcel:
         self._target = Pose2D(0.0, 0.0)
         self._navigator: Navigator | None = None
         self._before_box: Pose2D | None = None
+        self._placing: Placing | None = None
+        """Set once the robot steps aside from a load at its destination."""
 
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
@@ -272,6 +277,8 @@ class CarryParcel:
         if leg.getting is Getting.NOWHERE:
             return self._fail(f'{self._place_name}: {leg.detail}', leg.trouble)
         if leg.getting is Getting.THERE:
+            if self._placing is not None:
+                self._before_box = structs.replace(self._stand, yaw=self._placing.heading(body))
             return self._enter(self._turn, body)
         activity = f'bringing {self._parcel} to {self._place_name}'
         return self._walk(leg, body, activity, self._stand.yaw)
@@ -282,10 +289,20 @@ class CarryParcel:
         turn = facing(body.pose.yaw, self._stand.yaw)
         if turn is not None and self._elapsed(body) <= AIM_S:
             return self._doing(f'turning at {self._place_name}', turn)
-        if self._before_box is None and (stand := self._place_before_container(body)):
+        if self._before_box is None and (stand := self._other_stand(body)):
             self._before_box = stand
             return self._enter(self._bring, body)
         return self._enter(self._set_down, body)
+
+    def _other_stand(self, body: BodyView) -> Pose2D | None:
+        """Return where to stand instead, if the parcel would end up in the wrong place."""
+        if not self._would_fall_in(body):
+            return self._place_before_container(body)
+        self._placing = Placing(self._place, self._router, self._world)
+        return self._placing.spot(body)
+
+    def _would_fall_in(self, body: BodyView) -> bool:
+        return any(separation(hands_of(body), at) <= CLEAR_M for at in body.keep_clear)
 
     @property
     def _stand(self) -> Pose2D:

@@ -148,7 +148,7 @@ class Drop(CarryParcel):
         if self._is_here:
             self._place, self._place_name = body.pose, f'({body.pose.x:.1f}, {body.pose.y:.1f})'
             self._goal = Spot(body.pose, self._world)
-        is_ready = self._is_here and not self._lost(body)
+        is_ready = self._is_here and not (self._lost(body) or self._would_fall_in(body))
         return self._enter(self._set_down if is_ready else self._bring, body)
 
     def _without_parcel(self, body: BodyView) -> SkillStep:

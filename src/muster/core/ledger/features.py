@@ -102,7 +102,7 @@ class Feature(enum.IntFlag):
     KEPT_FACTS = enum.auto()
     """`RobotOrders.control`, the record of a revival, and hand-overs of earlier attempts."""
     REACH = enum.auto()
-    """`StationConfig.reach`, `SetFloor.in_reach` and `Step.may_stay`."""
+    """`StationConfig.reach`, `SetFloor.in_reach`, `Step.may_stay` and `Access.containers`."""
 
 
 _ALL = sum(Feature)

@@ -4,7 +4,8 @@
 """Tells which loads lie near a robot's hands, and so could receive what the hands let go of.
 
 A robot cannot see whether a load is an open container, so it takes every load for one. Those that
-move with its hands are the contents of what it holds.
+move with its hands are the contents of what it holds. A robot that recognises no loads knows only
+the containers that the ledger has told it of.
 """
 
 from __future__ import annotations
@@ -21,6 +22,8 @@ INTO_M = 0.6
 """[m] from the hands within which a container receives a load."""
 SURELY_NEARER_M = 0.1
 """[m] by which it must be nearer to them than any other load."""
+CLEAR_M = 0.85
+"""[m] from the hands beyond which no container catches a load."""
 MOVED_M = 0.15
 
 
@@ -36,6 +39,8 @@ class LyingLoads:
     """Serves one body. `is_own` says whether the robot has taken a load up."""
 
     def __init__(self, is_own: Callable[[str], bool]) -> None:
+        self.containers: Mapping[str, Pose2D | None] = {}
+        """As in `Access`."""
         self._is_own = is_own
         self._lying: dict[str, _Seen] = {}
         self._carried: set[str] = set()
@@ -61,12 +66,25 @@ class LyingLoads:
         self._lying, self._carried = lying, carried
 
     def in_sight(self, view: BodyView) -> dict[str, Pose2D]:
-        """Return the loads that the robot sees and does not carry."""
+        """Return the loads that the robot sees or knows of, and does not carry."""
+        told = {name: at for name, at in self.containers.items() if at is not None}
         return {
             name: at
-            for name, at in loads_in_sight(view).items()
+            for name, at in (loads_in_sight(view) if view.recognises_loads else told).items()
             if not (name in self._carried or name in view.held or self._is_own(name))
         }
+
+    def containers_for(self, view: BodyView) -> dict[str, Pose2D]:
+        """Return the known containers into which the robot's load could fall."""
+        if not self.containers or self.holds_container(view):
+            return {}
+        return {name: at for name, at in self.in_sight(view).items() if name in self.containers}
+
+    def holds_container(self, view: BodyView) -> bool:
+        """Return whether the hands hold only containers, which may be stacked."""
+        if view.held:
+            return all(name in self.containers for name in view.held)
+        return any(map(self._is_own, self.containers))
 
 
 def rivals_of(box: str, loads: Mapping[str, Pose2D]) -> dict[str, Pose2D]:

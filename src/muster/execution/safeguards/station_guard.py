@@ -6,8 +6,8 @@
 A pick, a drop or a delivery is admitted to its stops, and to what the ledger adds as `Access`. If
 it must work at another station, it reports that and ends without using a retry. The ledger then
 claims that station for the next attempt. It also ends if it sees that its destination is full, or
-lacks its container. Hands open for a container only where that one receives the load, and a load
-that was given up is carried clear of all others, which may be containers.
+lacks its container. Hands open for a container only where that one receives the load, and over no
+other known container. A load that was given up is carried clear of all others.
 
 Any other skill of one robot grips at a station only if its step names that as its `station`.
 """
@@ -43,7 +43,7 @@ from muster.execution.safeguards.load_tracker import (
     loads_in_sight,
     nearest_place,
 )
-from muster.execution.safeguards.lying_loads import LyingLoads, receives, rivals_of
+from muster.execution.safeguards.lying_loads import CLEAR_M, LyingLoads, receives, rivals_of
 from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.execution.values import replace
 
@@ -91,6 +91,23 @@ class StationGuard:
         """Return `BodyView.container`."""
         return self._access.container if work is self._work else ''
 
+    def keep_clear(self, work: Execution, view: BodyView) -> tuple[Pose2D, ...]:
+        """Return `BodyView.keep_clear`."""
+        if not self._is_plain_drop(work, view) or self.lying.holds_container(view):
+            return ()
+        goal = _on_level(self._goals()[0], view.pose) if work.spec.stops else view.pose
+        if separation(view.pose, goal) > 2 * LIES_AT_M:
+            return ()
+        # A station's capacity says that it has room for its loads side by side.
+        has_room = not work.spec.stops or self._station_at(goal)
+        loads = self.lying.containers_for(view) if has_room else self.lying.in_sight(view)
+        return tuple(loads.values())
+
+    def _is_plain_drop(self, work: Execution, view: BodyView) -> bool:
+        """Return whether a step is to set the robot's load down, and into nothing."""
+        is_drop = work is self._work and work.spec.kind in (DROP, CARRY) and view.is_holding
+        return is_drop and not self._access.container and REACH not in work.spec.parameters
+
     def begin(self, work: Execution, is_errand: bool) -> None:
         """Take a new step or attempt. An errand inherits what the attempt before it may do."""
         if is_errand:
@@ -102,6 +119,11 @@ class StationGuard:
         self._work, self._access, self._success = work, access_in(spec.parameters), None
         self._target, self._hindered_since, self._seen_empty = '', math.inf, set()
         self._caught = None
+        if spec.kind in MOVERS:
+            places, known = self._tracker.places, self._access.containers.items()
+            self.lying.containers = {
+                name: at and (places.get(at.place) if at.place else at.pose) for name, at in known
+            }
         stops = [stop.place for stop in spec.stops if spec.kind in MOVERS]
         self._admitted = {*stops, *self._access.admitted}
         if spec.kind in (PICK, CARRY):
@@ -131,9 +153,14 @@ class StationGuard:
         # A part that is meant for a container has no claim on the station's room.
         is_for_container = bool(self._access.container) and name in self._admitted
         # All loads leave the hands at once, but the claim on the station is for one.
-        if is_for_container or len(view.held) > 1:
+        if is_for_container or len(view.held) > 1 or self._container_below(view):
             return True
         return bool(self._obstacles_at(name, view) or self.barred_at(at))
+
+    def _container_below(self, view: BodyView) -> str:
+        """Return the known container that would catch the robot's load, or nothing."""
+        metres, name = nearest_place(hands_of(view), self.lying.containers_for(view))
+        return name if metres < CLEAR_M else ''
 
     def _station_at(self, at: Pose2D) -> str:
         """Return the station in which a load at a point counts. A site has far more places."""
@@ -291,6 +318,8 @@ class StationGuard:
             step = self._allow_grip(step, work, view)
         if step.outcome is None and step.grip is False and self._access.container:
             step = self._allow_filling(step, work, view)
+        if step.outcome is None and step.grip is False and self._is_plain_drop(work, view):
+            step = self._allow_release(step, work, view)
         if self._rules.stations and work.spec.kind in (PICK, CARRY):
             self._follow_grasp(step, work, view)
         if step.grip_target and not view.is_holding:
@@ -315,6 +344,14 @@ class StationGuard:
         metres, other = nearest_place(hands, rivals)
         why = f'{other} is in the way' if metres < LIES_AT_M else 'the hands do not reach it'
         detail = f'nothing can be put into {box}, because {why}; move {box} onto the stop'
+        return _ended(work, Outcome.TASK_FAILED, detail)
+
+    def _allow_release(self, step: SkillStep, work: Execution, view: BodyView) -> SkillStep:
+        """Keep the hands closed over a container that the step does not name."""
+        is_delivery = work.spec.kind == DROP or step.carries
+        if work.last.grip is False or not (is_delivery and (box := self._container_below(view))):
+            return step
+        detail = f'the load would fall into {box}; name that with `into`, or move it off the stop'
         return _ended(work, Outcome.TASK_FAILED, detail)
 
     def _follow_grasp(self, step: SkillStep, work: Execution, view: BodyView) -> None:

@@ -7,14 +7,25 @@ from __future__ import annotations
 
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.history import container_of
-from muster.core.ledger.loads.table import Location
+from muster.core.ledger.loads.table import LoadRow, Location
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import CARRY, DROP, PICK, Access, LoadEvent, named_load, with_access
+from muster.core.loads import (
+    CARRY,
+    DROP,
+    PICK,
+    Access,
+    LoadEvent,
+    in_words,
+    named_load,
+    with_access,
+)
 from muster.core.stations import Visit, steps_of
+from muster.core.types import Step, Stop
 
 MOST_PACKED = 64
 """Of the newest loads in containers that a body is told of."""
+MOST_CONTAINERS = 32
 
 
 def with_step_access(state: LedgerState, task: Task, index: int, parameters: str) -> str:
@@ -38,8 +49,38 @@ def with_step_access(state: LedgerState, task: Task, index: int, parameters: str
         container=container_of(task, step) if step.into else '',
         packed=_packed(state, goal),
         was_full=any((one.event, one.place) == (LoadEvent.SEEN, goal) for one in findings),
+        containers=_containers(state, step) if state.all_have(Feature.REACH) else {},
     )
     return with_access(parameters, access)
+
+
+def _containers(state: LedgerState, step: Step) -> dict[str, Stop | None]:
+    """Return the loads on the site that have contents, or that a running task fills. If they are
+    too many, those at the step's stops and those in hands come first."""
+    table, tasks = state.loads, state.held_tasks()
+    found: dict[str, Stop | None] = {
+        container_of(task, one): one.stops[0] if one.stops else None
+        for task in sorted(tasks, key=lambda one: one.id)
+        for one in task.spec.steps
+        if one.into
+    }
+    rows = [table.rows[name] for name in table.filled.union(found) if name in table.rows]
+    places, near = {stop.place for stop in step.stops}, set(found)
+    for row in rows:
+        if row.location in Location.OFF_SITE:
+            continue
+        found[row.name] = _where(row)
+        if row.holder in places or row.location == Location.ROBOT:
+            near.add(row.name)
+    names = sorted(filter(None, found), key=lambda name: (name not in near, name))
+    return {name: found[name] for name in names[:MOST_CONTAINERS]}
+
+
+def _where(row: LoadRow) -> Stop | None:
+    if row.location not in (Location.PLACE, Location.STATION):
+        return None
+    at = row.report.at if in_words(row.report) == row.holder else None
+    return Stop(row.holder) if at is None else Stop(pose=at)
 
 
 def _source(visits: list[Visit]) -> str:

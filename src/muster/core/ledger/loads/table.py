@@ -126,6 +126,8 @@ class LoadTable:
     def __init__(self, rows: Iterable[LoadRow] = ()) -> None:
         self.rows: dict[str, LoadRow] = {}
         self.under_way: dict[str, LoadRow] = {}
+        self.filled: set[str] = set()
+        """The names of the loads that have contents."""
         self.version = 0
         """Grows with each change in this process."""
         self._by_holder: dict[tuple[str, str], dict[str, LoadRow]] = {}
@@ -182,6 +184,8 @@ class LoadTable:
     def _add(self, row: LoadRow) -> None:
         self.rows[row.name] = row
         self._by_holder.setdefault((row.location, row.holder), {})[row.name] = row
+        if row.location == Location.LOAD:
+            self.filled.add(row.holder)
         if row.report.event in UNDER_WAY:
             self.under_way[row.name] = row
 
@@ -219,4 +223,6 @@ class LoadTable:
             del others[name]
             if not others:
                 del self._by_holder[row.location, row.holder]
+                if row.location == Location.LOAD:
+                    self.filled.remove(row.holder)
         return row
