@@ -193,12 +193,12 @@ def take_from_hands(shop: Shop, robot: str, rng: random.Random) -> bool:
 
 def take_control(shop: Shop, robot: str, rng: random.Random) -> bool:
     def give_back() -> None:
-        if shop.leader and not shop.crew.busy and shop.simulation.ledger.duty.control_of(robot):
+        if shop.leader and not shop.crew.busy:  # Only a leader knows whether the robot is taken.
+            if not shop.simulation.ledger.duty.control_of(robot):
+                shop.pending -= 1
+                return
             shop.ask('perform', 'help_retry', robot=robot)
-        if shop.crew.busy or shop.simulation.ledger.duty.control_of(robot):
-            shop.agenda.after(REPEAT_S, give_back)
-        else:
-            shop.pending -= 1
+        shop.agenda.after(REPEAT_S, give_back)
 
     shop.ask('perform', 'take_control', robot=robot)
     shop.pending += 1
