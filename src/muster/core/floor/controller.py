@@ -520,7 +520,9 @@ class TrafficController:
                 return
 
     def _is_followed(self, walker: Walker) -> bool:
-        return self._now - walker.followed_at < FOLLOWED_S
+        """Whether a robot or a machine waits for floor that this one holds."""
+        is_awaited = any(not x.is_running and x.covers(walker.shapes) for x in self.fences)
+        return is_awaited or self._now - walker.followed_at < FOLLOWED_S
 
     def _state_of_wait(self, walker: Walker) -> tuple[object, ...]:
         """What must change before a blocked step can be free. The present second is included,

@@ -3,8 +3,9 @@
 
 """Takes a mission's robot out of a machine's reach while it waits for a step, and back again.
 
-It leaves for its own command and for any other, unless its own step allows it to stay. It returns
-before work that has no stop, because that belongs where the robot stood (invariant I20).
+It leaves for its own command and for any other, unless its own step allows it to stay. While its
+own command runs, it comes up to the edge of the reach again. It returns before work that has no
+stop, because that belongs where the robot stood (invariant I20).
 """
 
 from __future__ import annotations
@@ -30,6 +31,8 @@ class StandingClear:
         self.is_returning = False
         self._exit, self._body = way_out, body
         self._left: Pose2D | None = None
+        self._edge: Pose2D | None = None
+        """Where it is to wait once it has walked out."""
 
     @property
     def is_walking(self) -> bool:
@@ -38,8 +41,13 @@ class StandingClear:
     def walk_out(self, step: Step, now: float) -> TaskSpec | None:
         """Return the walk that is due while the ledger holds a step."""
         body = self._body()
-        self.leaving = None if may_stay(step) else self._exit.set_out(body, now)
-        if self.leaving is None:
+        if may_stay(step):
+            return None
+        if (out := self._exit.set_out(body, now)) is not None:
+            self.leaving, self._edge = out, self._exit.spot_at_edge(out.spec.stops[0].pose, body)
+        elif self._edge is not None and step.command:
+            self.leaving, self._edge = self._exit.walk_to(self._edge), None
+        else:
             return None
         self._left = self._left or body.report.pose
         return _labelled(self.leaving.spec)
@@ -56,7 +64,7 @@ class StandingClear:
 
     def forget_place(self) -> None:
         """Take that a step has begun, which says itself where the robot belongs."""
-        self._left = None
+        self._left = self._edge = None
 
     def ended(self, outcome: Outcome) -> None:
         """Take the end of either walk."""
@@ -64,6 +72,8 @@ class StandingClear:
             self._exit.ended(self.leaving, outcome)
         elif self.is_returning and outcome is Outcome.SUCCEEDED:
             self._left = None
+        if self.is_returning or outcome is not Outcome.SUCCEEDED:
+            self._edge = None
         self.leaving, self.is_returning = None, False
 
 

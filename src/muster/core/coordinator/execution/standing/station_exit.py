@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Iterator
 
 import numpy as np
@@ -16,11 +17,15 @@ from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.ledger.ledger import Ledger
 from muster.core.stations import reach_of
-from muster.core.traffic.spots import APART_M, OFF_LANE_M, ON_LANE_COST
+from muster.core.traffic.spots import APART_M, GRID_M, OFF_LANE_M, ON_LANE_COST, ON_LANE_M
 from muster.core.types import Outcome, Pose2D, separation
 
 SPARE_M = 0.1
 """[m] by which a goal is further out than needed, because a body stops only near it."""
+RUN_OUT_M = 0.5
+"""[m] by which a robot walks further out, so that it leaves the reach at full speed."""
+M_PER_RAD = 0.5
+"""[m] by which a spot may be farther if the robot need turn one radian less for it."""
 AGAIN_S = 1.0
 """[s] between two walks, so that one which fails at once is not repeated without a pause."""
 MOST_FAILED = 4
@@ -47,14 +52,15 @@ class StationExit:
         here = config.roadmap.on_level(body.report.pose)
         if body.floor is not None:  # The traffic controller goes by the floor that it holds.
             at = body.floor.held.line[0]
-            here = Pose2D(at.real, at.imag, 0.0, here.level)
+            here = Pose2D(at.real, at.imag, here.yaw, here.level)
         awaited = self._reaches(occupied, body)
         station = next((at for at, metres in awaited if separation(at, here) < metres), None)
         if station is None:
             return None
         basis = station, awaited, self._failed, config.roadmap.version, config.spots
         if basis != self._chosen[0]:
-            spots = [x for x in self._spots(station, here) if _is_outside(x, awaited)]
+            beyond = [(at, metres + RUN_OUT_M) for at, metres in awaited]
+            spots = [x for x in self._spots(station, here) if _is_outside(x, beyond)]
             # Any other station may be the next to need its floor.
             others = self._reaches(config.stations, body)
             tried = [(at, APART_M) for at in self._failed]
@@ -81,12 +87,13 @@ class StationExit:
             rows, off_lane_m = config.spots.around(station)
             points = rows @ (1, 1j)
             costs = np.abs(points - complex(here.x, here.y))
-            costs += ON_LANE_COST * (OFF_LANE_M - off_lane_m)
+            turns = np.angle((points - complex(here.x, here.y)) * np.exp(-1j * here.yaw))
+            costs += M_PER_RAD * np.abs(turns) + ON_LANE_COST * (OFF_LANE_M - off_lane_m)
             ahead_m = ((points - centre) * np.exp(-1j * station.yaw)).real
             for index in np.argsort(costs.round(6), kind='stable'):
                 at = complex(points[index])
                 if ahead_m[index] <= SPARE_M:
-                    yield Pose2D(at.real, at.imag, float(np.angle(centre - at)), here.level)
+                    yield Pose2D(at.real, at.imag, float(np.angle(at - centre)), here.level)
         places = config.roadmap.places.values()
         yield from sorted(places, key=lambda at: separation(here, at))
 
@@ -99,8 +106,26 @@ class StationExit:
         """Return the walk, if one is due."""
         if (self._walks and now < self._next_at) or (goal := self.goal(body)) is None:
             return None
-        self._walks, self._next_at = self._walks + 1, now + AGAIN_S
+        self._next_at = now + AGAIN_S
+        return self.walk_to(goal)
+
+    def walk_to(self, goal: Pose2D) -> Running:
+        self._walks += 1
         return walk(self._name, self._walks, goal, self._config.me, Errand.WAY_OUT)
+
+    def spot_at_edge(self, goal: Pose2D, body: BodySensed) -> Pose2D | None:
+        """Return where a robot that has walked out to a goal can wait nearer to the machine."""
+        reaches = self._reaches(self._ledger.duty.occupied, body)
+        station, metres = min(reaches, key=lambda one: separation(one[0], goal) - one[1])
+        share, spots = (metres + SPARE_M + 0.01) / separation(station, goal), self._config.spots
+        x, y = station.x + share * (goal.x - station.x), station.y + share * (goal.y - station.y)
+        edge = Pose2D(x, y, math.atan2(station.y - y, station.x - x), goal.level)
+        is_clear = _is_outside(edge, self._reaches(self._config.stations, body))
+        if not (spots and is_clear and self._can_wait_at(edge, goal)):
+            return None
+        rows, off_lane_m = spots.around(station)
+        near = off_lane_m[np.abs(rows @ (1, 1j) - complex(x, y)) < GRID_M]
+        return edge if len(near) and near.min() >= ON_LANE_M else None
 
     def ended(self, walked: Running, outcome: Outcome) -> None:
         """Take the end of any walk. After one of its own has failed, the next has another goal."""
