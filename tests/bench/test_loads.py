@@ -8,6 +8,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 PROGRAM = Path(__file__).parents[2] / 'bench' / 'loads.py'
 ONCE_FAILED = {
     3: 'two loads for two slots were refused',
@@ -71,13 +73,21 @@ ONCE_FAILED = {
     5675: 'a mission fetched from a machine a load that its first attempt had left on the shelf',
     5727: 'the same, after which it put the wrong load into the next machine',
 }
+ONCE_FAILED_WITH_ORDERS = {
+    20001: 'the operator forgot a robot that was taken just before the team lost its leader',
+    20030: 'a robot that had stepped aside from a box slid on, and missed its stop',
+}
 
 
-def test_the_seeds_that_have_failed_pass():
-    command = [sys.executable, PROGRAM, '--json', '--jobs', '1', '--only', *map(str, ONCE_FAILED)]
-    command.append('--without-orders')  # These seeds were found without them.
-    finished = subprocess.run(command, capture_output=True, text=True)
+@pytest.mark.parametrize(
+    ('seeds', 'options'),
+    [(ONCE_FAILED, ['--without-orders']), (ONCE_FAILED_WITH_ORDERS, [])],
+    ids=['without_orders', 'with_orders'],
+)
+def test_the_seeds_that_have_failed_pass(seeds, options):
+    command = [sys.executable, PROGRAM, '--json', '--jobs', '1', '--only', *map(str, seeds)]
+    finished = subprocess.run([*command, *options], capture_output=True, text=True)
     assert finished.returncode == 0, finished.stderr
     report = json.loads(finished.stdout.splitlines()[-1])
-    assert report['figures']['runs'] == len(ONCE_FAILED)
+    assert report['figures']['runs'] == len(seeds)
     assert report['ends']['DONE'] and report['struck']

@@ -17,8 +17,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from msgspec import structs
-
 from muster.core.loads import LIES_AT_M, UNNAMED
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec, separation
 from muster.execution.safeguards.load_tracker import hands_of, is_in_hands, loads_in_sight
@@ -277,8 +275,6 @@ class CarryParcel:
         if leg.getting is Getting.NOWHERE:
             return self._fail(f'{self._place_name}: {leg.detail}', leg.trouble)
         if leg.getting is Getting.THERE:
-            if self._placing is not None:
-                self._before_box = structs.replace(self._stand, yaw=self._placing.heading(body))
             return self._enter(self._turn, body)
         activity = f'bringing {self._parcel} to {self._place_name}'
         return self._walk(leg, body, activity, self._stand.yaw)
@@ -286,7 +282,8 @@ class CarryParcel:
     def _turn(self, body: BodyView) -> SkillStep:
         if self._must_fetch(body):
             return self._enter(self._bring, body)
-        turn = facing(body.pose.yaw, self._stand.yaw)
+        placing = self._placing if self._before_box else None
+        turn = placing.turn(body) if placing else facing(body.pose.yaw, self._stand.yaw)
         if turn is not None and self._elapsed(body) <= AIM_S:
             return self._doing(f'turning at {self._place_name}', turn)
         if self._before_box is None and (stand := self._other_stand(body)):

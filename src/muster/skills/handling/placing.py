@@ -16,16 +16,20 @@ from muster.core.loads import LIES_AT_M
 from muster.core.types import Pose2D, separation
 from muster.execution.safeguards.load_tracker import HANDS_M
 from muster.execution.safeguards.lying_loads import CLEAR_M
-from muster.execution.skills import BodyView
+from muster.execution.skills import BodyView, Twist2D
 from muster.runtime.files.world_file import World
 from muster.skills.handling.identity import CROWD_M, SAME_M
 from muster.skills.routing import Router
+from muster.skills.steering import facing, wrapped
 
 DIRECTIONS = 36
 RINGS_M = (0.0, 0.3, 0.6, 0.75, (CLEAR_M + LIES_AT_M) / 2)
 """[m] from the stop at which spots are tried. The last is clear of a load on the stop itself."""
 AMPLE_M = 0.2
 """[m] of margin beyond which no spot is better than another."""
+TURN_M = 0.02
+"""[m] of margin that a turn by one radian must gain."""
+AT_REST_M_S = 0.05
 
 
 class Placing:
@@ -50,10 +54,16 @@ class Placing:
         )
         return max(spots, key=lambda at: self._margin_m(at, body.keep_clear), default=None)
 
-    def heading(self, body: BodyView) -> float:
-        """Return the heading [rad] that is best for the hands of a robot on its spot."""
-        hands = _around(body.pose, HANDS_M)
-        return max(hands, key=lambda at: self._margin_m(at, body.keep_clear)).yaw
+    def turn(self, body: BodyView) -> Twist2D | None:
+        """Return the command for a robot on its spot, or None once its hands may open."""
+        if math.hypot(body.velocity.vx, body.velocity.vy) > AT_REST_M_S:
+            return Twist2D()
+
+        def worth_m(hands: Pose2D) -> float:
+            turn = abs(wrapped(hands.yaw - body.pose.yaw))
+            return self._margin_m(hands, body.keep_clear) - TURN_M * turn
+
+        return facing(body.pose.yaw, max(_around(body.pose, HANDS_M), key=worth_m).yaw)
 
     def _margin_m(self, at: Pose2D, loads: Collection[Pose2D]) -> float:
         """Return by how much a load may miss a point, and still lie clear and at the stop."""
@@ -68,6 +78,6 @@ def _around(centre: Pose2D, metres: float) -> Iterator[Pose2D]:
     table or a machine may stand before it."""
     for index in range(DIRECTIONS):
         turn = math.tau / DIRECTIONS * ((index + 1) // 2) * (-1) ** index
-        yaw = math.remainder(centre.yaw + math.pi + turn, math.tau)
+        yaw = wrapped(centre.yaw + math.pi + turn)
         x, y = centre.x + metres * math.cos(yaw), centre.y + metres * math.sin(yaw)
         yield Pose2D(x, y, yaw, centre.level)
