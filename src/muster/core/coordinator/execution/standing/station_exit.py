@@ -60,7 +60,8 @@ class StationExit:
         basis = station, awaited, self._failed, config.roadmap.version, config.spots
         if basis != self._chosen[0]:
             beyond = [(at, metres + RUN_OUT_M) for at, metres in awaited]
-            spots = [x for x in self._spots(station, here) if _is_outside(x, beyond)]
+            spots = [x for x in self._spots(station, here) if _is_outside(x, awaited)]
+            spots.sort(key=lambda at: not _is_outside(at, beyond))
             # Any other station may be the next to need its floor.
             others = self._reaches(config.stations, body)
             tried = [(at, APART_M) for at in self._failed]
@@ -121,7 +122,7 @@ class StationExit:
         x, y = station.x + share * (goal.x - station.x), station.y + share * (goal.y - station.y)
         edge = Pose2D(x, y, math.atan2(station.y - y, station.x - x), goal.level)
         is_clear = _is_outside(edge, self._reaches(self._config.stations, body))
-        if not (spots and is_clear and self._can_wait_at(edge, goal)):
+        if not (spots and is_clear and share < 1.0 and self._can_wait_at(edge, goal)):
             return None
         rows, off_lane_m = spots.around(station)
         near = off_lane_m[np.abs(rows @ (1, 1j) - complex(x, y)) < GRID_M]
