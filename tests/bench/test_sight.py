@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 import sight
-from sight_rigs import FAILURES, RANGE_FAILURES, TrueCamera, as_g1, draw_rig
+from sight_rigs import FAILURES, RANGE_FAILURES, TrueCamera, as_g1, draw_rig, with_ranges
 from sight_run import Walk
 
 from muster.core.people_reading import SeenPerson
@@ -62,6 +62,12 @@ def test_a_rig_that_once_failed_keeps_clear_of_people_and_tells_of_its_failure(s
     figures = sight.figures_of([sight.play(draw_rig(seed))])
     assert not (figures['walked_into'] or figures['blind_in_silence'])
     assert not figures.get('sound_rigs_stopped')
+
+
+def test_somebody_who_fills_only_a_corner_of_their_box_is_not_placed_in_the_background():
+    rig = with_ranges(draw_rig(1010))
+    result = Walk(rig, 'standing', TrueCamera(rig)).play()
+    assert result.seconds and not result.too_far_m
 
 
 @pytest.mark.parametrize('seed', [39, 96])

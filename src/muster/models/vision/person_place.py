@@ -33,8 +33,9 @@ HAND_M = 0.75
 """The height of a hanging hand, which may be the lowest part that shows at a picture's side."""
 ANKLE_M = 0.1
 """The height below which a depth may be the floor's."""
-DEPTH_PERCENTILE = 10
-"""Of the ranges in a box. It is low, because the background shows there too."""
+DEPTH_PERCENTILE, CUT_PERCENTILE = 10, 1
+"""Of the ranges in a box. It is low, because the background shows there too. Somebody whom the
+picture's side cuts off may fill only a corner of their box."""
 TOO_NEAR, HOLES = 0.05, 0.25
 """Shares of a box whose depth may be -inf, and of its middle whose depth may be invalid."""
 AGREE_M, AGREE_SHARE = 0.2, 0.1
@@ -132,7 +133,8 @@ def _by_depth(view: Viewpoint, box: Array, figure: _Figure) -> tuple[float, bool
     valid = np.sort(ranges[is_valid])
     if not valid.size:
         return math.inf, False
-    range_m = float(valid[len(valid) * DEPTH_PERCENTILE // 100])
+    percentile = CUT_PERCENTILE if figure.lacks_side else DEPTH_PERCENTILE
+    range_m = float(valid[len(valid) * percentile // 100])
     # With an arm held out, the person's own holes lie beside the middle of a wide box.
     is_wide = figure.width * range_m > 1.0
     holes = max(1 - is_valid[6:18, 6:18].mean(), 2 * (1 - is_valid.mean()) * is_wide)
