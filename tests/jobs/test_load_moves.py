@@ -14,6 +14,7 @@ from muster.core.ledger import commands as c
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.loads import access_in
+from muster.core.stations import MOST_MISSES
 from muster.core.types import Cargo, FindLoad, Pose2D, ReportStation, Stop, TaskSpec, TaskState
 from muster.core.waits import WaitKind
 
@@ -368,3 +369,16 @@ def test_a_machine_has_not_taken_a_load_that_its_robot_carried_off(person_says):
     if person_says != 'done':
         line.answer('hatch')
     assert line.run(task).state is TaskState.DONE
+
+
+def test_a_miss_raises_its_alert_once_its_task_looks_no_more():
+    line = Line(shelf={'capacity': 6, 'count': 2})
+    task = line.submit(step('pick', 'shelf', parcel='T1'), step('drop', 'bench'))
+    line.advance(task)
+    line.note(task, 'T1', 'absent', 'shelf')
+    assert 0 < line.ledger.stations['shelf'].misses <= MOST_MISSES
+    line.order(c.CancelTask, task)
+    line.stop(task)
+    assert line.ledger.stations['shelf'].misses > MOST_MISSES
+    line.ask(ReportStation, 'shelf', 'ready', count=1)
+    assert not line.ledger.stations['shelf'].misses

@@ -34,6 +34,8 @@ ANYBODY = ('',)
 """The occupants of a station until the leader has looked where the robots are."""
 OCCUPIED_M = 1.0
 """[m] from a station within which a robot occupies it."""
+MOST_MISSES = 2
+"""So many picks or tasks of a standing order may fail in a row without an alert."""
 OUT_OF_SERVICE = ('faulty', 'unknown')
 Action = Literal['take', 'put', 'use']
 

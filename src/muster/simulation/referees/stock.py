@@ -33,11 +33,11 @@ from functools import partial
 from muster.core.alerts import Subject
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.status.loads import shown_loads
-from muster.core.coordinator.status.stations import MOST_MISSES
 from muster.core.ledger.commands import ApplyRequest, Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.loads.table import LoadRecord, Location
 from muster.core.loads import CARRY, LIES_AT_M, PICK, UNDER_WAY, LoadEvent, named_load
+from muster.core.stations import MOST_MISSES
 from muster.core.types import FindLoad, RemoveLoad, ReportStation, separation
 from muster.execution.skills import SkillStep, Trouble
 from muster.simulation.bodies.kinematic import KinematicBody

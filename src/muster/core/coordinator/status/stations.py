@@ -35,6 +35,7 @@ from muster.core.progress.alerts import OUTCOME_UNKNOWN, STATION_BLOCKED, Line
 from muster.core.remedies import Remedy
 from muster.core.stations import (
     ANYBODY,
+    MOST_MISSES,
     OCCUPIED_M,
     OUT_OF_SERVICE,
     Station,
@@ -45,8 +46,6 @@ from muster.core.stations import (
 from muster.core.types import Pause, Pose2D, RobotId, StepStatus, TaskId
 from muster.core.waits import Wait, WaitKind
 
-MOST_MISSES = 2
-"""So many picks or tasks of a standing order may fail in a row without an alert."""
 MOST_NEEDS = 3
 """Loads that an alert names for one station."""
 COMMAND_S = 300.0

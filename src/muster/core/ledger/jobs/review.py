@@ -31,6 +31,7 @@ from muster.core.ledger.jobs.steps import (
 from muster.core.ledger.jobs.table import Ticket
 from muster.core.ledger.jobs.visits import follow_visits, unclaimed_source, wait_for_load
 from muster.core.ledger.loads.counts import follow_moves
+from muster.core.ledger.loads.findings import leave_doubts_to_people
 from muster.core.ledger.loads.transfers import follow_transfers
 from muster.core.ledger.missions import end_step, set_step_status, step_change
 from muster.core.ledger.receipts import task_number
@@ -97,6 +98,7 @@ def _follow_task(state: LedgerState, task: Task) -> list[Change]:
         if is_waiting:
             return _stop_for_load(state, state.tasks[task.id])
         return _stop_for_claim(state, state.tasks[task.id], visits)
+    leave_doubts_to_people(state, task)
     if task.id in state.stopping:
         state.job_records[task.id] = JobRecord(
             visits, aboard=job.aboard if job else {}, admitted=admitted

@@ -8,12 +8,14 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import NoteCargo
+from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.counts import MOST_NAMES, follow_moves, has_unknown, note_miss
 from muster.core.ledger.loads.holders import may_lie_in
 from muster.core.ledger.loads.table import Location
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import UNNAMED, LoadEvent
+from muster.core.stations import MOST_MISSES
 from muster.core.types import Cargo
 
 MOST_FINDINGS = 32
@@ -85,12 +87,25 @@ def _enter_sighting(state: LedgerState, report: Cargo) -> None:
 
 
 def _note_doubt(state: LedgerState, report: Cargo) -> None:
-    """The load may have been one of those that the station counts. Others may be hidden there, so
-    only a person can correct the count."""
-    station = state.stations[report.place]
-    is_missed = report.event == LoadEvent.ABSENT and state.loads.rows.get(report.name) is None
-    if is_missed and has_unknown(state, report.place) and not station.config.is_reported:
+    if _casts_doubt(state, report):
+        station = state.stations[report.place]
         state.stations[report.place] = replace(station, misses=station.misses + 1)
+
+
+def leave_doubts_to_people(state: LedgerState, task: Task) -> None:
+    """An ended task looks for its load no more, so its misses raise their alert at once."""
+    for report in task.findings or () if state.all_have(Feature.KEPT_FACTS) else ():
+        station = state.stations.get(report.place)
+        if station and 0 < station.misses <= MOST_MISSES and _casts_doubt(state, report):
+            state.stations[report.place] = replace(station, misses=MOST_MISSES + 1)
+
+
+def _casts_doubt(state: LedgerState, report: Cargo) -> bool:
+    """Return whether a missed load may have been one of those that its station counts. Others may
+    be hidden there, so only a person can correct the count."""
+    is_missed = report.event == LoadEvent.ABSENT and report.name not in state.loads.rows
+    is_reported = state.stations[report.place].config.is_reported
+    return is_missed and has_unknown(state, report.place) and not is_reported
 
 
 def _enter_absence(state: LedgerState, report: Cargo) -> None:
