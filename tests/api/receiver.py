@@ -17,6 +17,7 @@ class Receiver:
     def __init__(self):
         self.secret = ''
         self.status = lambda payload: 204
+        self.headers = {}
         self.ignored_codes = set()
         """Of alerts that are taken, but are no attempts."""
         self.attempts = []
@@ -34,6 +35,8 @@ class Receiver:
                     receiver.attempts.append((self.headers['webhook-id'], payload, status))
                 self.send_response(status)
                 self.send_header('Location', f'{receiver.url}/elsewhere')
+                for name, value in receiver.headers.items():
+                    self.send_header(name, value)
                 self.end_headers()
 
             def log_message(self, *_):

@@ -9,21 +9,24 @@ import json
 import random
 import re
 import stat
+import threading
+import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
 from tests.virtual_hall import idle_team
 from tests.waiting import wait_until
 
-from muster.api import webhooks
+from muster.api import webhook_pace, webhooks
 from muster.cli.main import cli
 from muster.core import ledger
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.core.types import ConfigurationError
 from muster.runtime.access.webhook_kinds import LEDGER_KINDS
-from muster.runtime.access.webhooks import WebhooksFile
+from muster.runtime.access.webhooks import Webhook, WebhooksFile
 
 from .receiver import Receiver
 
@@ -311,3 +314,86 @@ def test_every_change_of_the_teams_ledger_is_a_known_kind():
     )
     assert {*re.findall(r"Change\(\s*'(\w+)'", source)} - LEDGER_KINDS <= {*of_squads.split()}
     assert {kind for kind in LEDGER_KINDS if f"'{kind}'" not in source} == {'team_restored'}
+
+
+def test_a_receiver_that_is_slower_than_a_takeover_gets_every_event(site):
+    arrived = threading.Condition()
+
+    def answer_after_the_next_post(payload):
+        with arrived:
+            arrived.notify_all()
+            arrived.wait(1.0)
+        return 204
+
+    async def story():
+        site.receiver.status = answer_after_the_next_post
+        await site.start('a', 'b', kinds=['task_submitted'])
+        site.submit(2)
+        await site.all_arrive()
+
+    asyncio.run(story())
+    assert 15 <= webhooks.POST_S <= 30
+
+
+def test_no_server_posts_before_the_time_that_the_receiver_asks_for(site):
+    times = []
+
+    async def story():
+        site.receiver.headers = {'Retry-After': '1'}
+        site.receiver.status = lambda _: (
+            times.append(time.monotonic()) or (204, 429)[len(times) < 2]
+        )
+        await site.start('a', kinds=['task_submitted', 'alert_raised'])
+        site.submit()
+        await until(lambda: site.record.error)
+        await site.start('b')
+        warn(site)
+        await site.all_arrive()
+
+    asyncio.run(story())
+    assert times[1] - times[0] >= 1.0
+
+
+@pytest.mark.parametrize(
+    ('asked', 'wait_s'),
+    [
+        ('120', 120),
+        ('9' * 5000, 86_400),
+        ('Sun, 06 Nov 1994 08:50:37 GMT', 60),
+        ('Sunday, 06-Nov-94 08:50:37 GMT', 60),
+        ('Sun Nov  6 08:50:37 1994', 60),
+        *((one, 0) for one in ('Sun, 06 Nov 1994 08:00:00 GMT', '-5', 'soon', 'inf', '')),
+    ],
+    ids=lambda value: str(value)[:30],
+)
+def test_retry_after_is_seconds_or_a_date_on_the_receivers_clock(monkeypatch, asked, wait_s):
+    clock = SimpleNamespace(monotonic=lambda: now)
+    monkeypatch.setattr(webhook_pace, 'time', clock)
+    pace, now = webhook_pace.Pace('wms', Webhook('http://127.0.0.1', 'whsec_' + 'A' * 32)), 0
+    assert pace.take_answer(503, {'Retry-After': asked, 'Date': 'Sun, 06 Nov 1994 08:49:37 GMT'})
+    now = wait_s - 0.1
+    assert pace.may_post() == (not wait_s)
+    now = wait_s
+    assert pace.may_post()
+
+
+@pytest.mark.parametrize('is_added_again', [True, False])
+def test_status_410_ends_all_posts_until_an_operator_acts(site, is_added_again):
+    async def story():
+        site.receiver.status = lambda payload: 410
+        await site.start('a', kinds=['task_submitted'])
+        site.submit(2)
+        await until(lambda: '410' in site.record.error)
+        await site.start('b')
+        await asyncio.wait(site.servers.values(), timeout=4 * webhooks.TAKEOVER_S)
+        assert len(site.receiver.attempts) == 1
+        site.receiver.status = lambda payload: 204
+        if is_added_again:
+            site.file.remove('wms')
+            site.receiver.secret = site.file.add('wms', site.receiver.url).secret
+        else:
+            site.team.client.perform('skip_delivery', name='wms')
+            del site.submitted[0]
+        await site.all_arrive()
+
+    asyncio.run(story())

@@ -85,6 +85,7 @@ class Pager:
     note : proposes the next record; returns whether the ledger has taken it.
     takeover_s : how long a notice is left to another server.
     retry_s : the first wait after a failure, and the most to which it doubles.
+    may_post : false while the receiver wants no posts.
     """
 
     def __init__(
@@ -97,7 +98,9 @@ class Pager:
         note: Callable[[Delivery], Awaitable[bool]],
         takeover_s: float,
         retry_s: tuple[float, float],
+        may_post: Callable[[], bool] = lambda: True,
     ) -> None:
+        self._may_post = may_post
         self._name, self._me, self._kinds, self._conditions = name, me, kinds, conditions
         self._post, self._note, self._takeover_s, self._retry_s = post, note, takeover_s, retry_s
         self._pending: list[_Pending] = []
@@ -182,7 +185,8 @@ class Pager:
     def _is_due(self, one: _Pending) -> bool:
         now, records = time.monotonic(), self._own_records()
         is_mine = records[-1].sender == self._me if records else False
-        return now >= one.retry_at and (is_mine or now >= one.since + self._takeover_s)
+        is_turn = is_mine or now >= one.since + self._takeover_s
+        return now >= one.retry_at and is_turn and self._may_post()
 
     async def _send(self, one: _Pending) -> bool:
         cursor = next((x.cursor for x in self._own_records() if x.name == self._name), '0')
@@ -200,6 +204,7 @@ class Pager:
         error = next((one.error for one in self._pending if one.error), '')
         is_mine = before.sender == self._me
         is_news = not before.is_failing if error else before.is_failing and is_mine
+        is_news |= is_mine and error != before.error and bool(error)
         if self._conditions.look.is_led and (self._unrecorded or is_news):
             cursor = self._progress().encode()
             record = Delivery(before.name, before.number + 1, cursor, self._me, error)

@@ -7,7 +7,7 @@ Every server that has a webhook in its file watches that webhook's record in the
 that the record names delivers, and moves the record's cursor on. If events wait and the record
 does not change, another server takes it over and goes on from the cursor. Two servers may overlap,
 which repeats events and loses none. Alerts and stops go beside the events: see `pager`. Requests
-are signed as Standard Webhooks 1.0 describes.
+are signed, and answers heeded (see `webhook_pace`), as Standard Webhooks 1.0 describes.
 """
 
 from __future__ import annotations
@@ -30,6 +30,7 @@ import msgspec
 from muster import __version__
 from muster.api.notices import Conditions, Listener, Look, Notice
 from muster.api.pager import Pager
+from muster.api.webhook_pace import Pace
 from muster.client import wire
 from muster.client.errors import EventsLostError, NoTeamError
 from muster.client.identity import new_request_id
@@ -47,8 +48,10 @@ from muster.core.types import (
 from muster.runtime.access.webhook_kinds import never_sent
 from muster.runtime.access.webhooks import Webhook, WebhooksFile
 
-POST_S = 5.0
-"""[s] in which a receiver must answer."""
+POST_S = 30.0
+"""[s] in which a receiver must answer. Standard Webhooks recommends 15 to 30."""
+PROPOSE_S = 5.0
+"""[s] in which the team must answer."""
 TAKEOVER_S = 8.0
 """[s] for which events wait behind an unchanged record before another server takes it over."""
 NOTE_S = 1.0
@@ -162,9 +165,18 @@ class _Sender:
         self._name = name
         self._hook = hook
         self._retry_s = RETRY_S[0]
+        self._conditions, self._pace = conditions, Pace(name, hook)
         takeover_s = TAKEOVER_S * random.uniform(1.0, 1.25)
         self.pager = Pager(
-            name, me, hook.kinds, conditions, self._page, self._note_notices, takeover_s, RETRY_S
+            name,
+            me,
+            hook.kinds,
+            conditions,
+            self._page,
+            self._note_notices,
+            takeover_s,
+            RETRY_S,
+            self._may_page,
         )
 
     async def run(self) -> None:
@@ -179,6 +191,9 @@ class _Sender:
             now = await self._team.events(None, 0.0)
             await self._note(Delivery(self._name, 0, now.cursor, self._me), now.cursor)
             return
+        if not self._pace.may_post():
+            await asyncio.sleep(LOOK_S / 2)
+            return
         page = await self._events_after(record.cursor)
         if not page.events:
             return
@@ -190,7 +205,13 @@ class _Sender:
             await self._note(record, record.cursor, record.error)
 
     async def _record(self) -> Delivery | None:
-        return next((one for one in await self._team.deliveries() if one.name == self._name), None)
+        records = await self._team.deliveries()
+        self._pace.take_records(records)
+        return next((one for one in records if one.name == self._name), None)
+
+    def _may_page(self) -> bool:
+        self._pace.take_records(self._conditions.look.deliveries)
+        return self._pace.may_post()
 
     async def _events_after(self, cursor: str) -> EventPage:
         """A gap that no archive can fill is told to the receiver as an event."""
@@ -205,6 +226,8 @@ class _Sender:
         began, cursor, error = time.monotonic(), record.cursor, ''
         kinds, skips = self._hook.kinds, record.error == SKIPPED
         for event in page.events:
+            if not self._pace.may_post():
+                break
             is_wanted = not kinds or event.kind in (*kinds, 'events_lost')
             if is_wanted and skips:
                 skips = False
@@ -214,13 +237,21 @@ class _Sender:
             if time.monotonic() > began + NOTE_S:
                 break
         # A repeated failure changes nothing, so that a server with a better link can take over.
-        if (cursor, error) != (record.cursor, record.error):
-            await self._note(record, cursor, error)
+        # A repeated wish to wait is recorded, since every server must heed it.
+        is_asked_to_wait = bool(error) and not self._pace.may_post()
+        if cursor != record.cursor or error not in ('', record.error) or is_asked_to_wait:
+            await self._note(await self._after_takeover(record, cursor), cursor, error)
         if error:
             await self._wait_to_retry(self._retry_s * random.uniform(0.8, 1.0))
             self._retry_s = min(2.0 * self._retry_s, RETRY_S[1])
         else:
             await asyncio.sleep(max(began + NOTE_S - time.monotonic(), 0.0))
+
+    async def _after_takeover(self, record: Delivery, cursor: str) -> Delivery:
+        """The record that progress replaces. A post may outlast `TAKEOVER_S`, and servers would
+        take the same event from each other for ever if its success did not count then."""
+        latest = await self._record() if cursor != record.cursor else None
+        return latest if latest is not None and latest.cursor == record.cursor else record
 
     async def _wait_to_retry(self, seconds: float) -> None:
         """An operator who skips the event ends the wait."""
@@ -251,8 +282,7 @@ class _Sender:
                 timeout=aiohttp.ClientTimeout(total=POST_S),
                 allow_redirects=False,
             ) as response:
-                is_taken = 200 <= response.status < 300
-                return '' if is_taken else f'the receiver answers with status {response.status}'
+                return self._pace.take_answer(response.status, response.headers)
         except asyncio.TimeoutError:
             return f'the receiver does not answer within {POST_S:g} s'
         except aiohttp.ClientError as error:
@@ -275,5 +305,5 @@ class _Sender:
 
     async def _propose(self, record: Delivery) -> Response | None:
         request = NoteDelivery(new_request_id(), record)
-        (answer,) = await self._team.request_all([request], lambda response: None, POST_S)
+        (answer,) = await self._team.request_all([request], lambda response: None, PROPOSE_S)
         return answer
