@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import signal
 import sys
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
@@ -16,9 +17,11 @@ from click.testing import CliRunner
 from tests.waiting import wait_until
 
 from muster.cli.commands.doctor import doctor
+from muster.core.services.vehicles.sender import IN_FLIGHT_S
 from muster.core.types import ConfigurationError
 from muster.runtime.files.vehicles.broker import PASSWORD_VARIABLE, BrokerEntry
 from muster.sites.checking import check_file
+from muster.vda5050 import link as links
 from muster.vda5050.access import read_access
 from muster.vda5050.codec import MOST_BYTES, Publication
 from muster.vda5050.link import DEPTH, BrokerLink, require_paho
@@ -162,3 +165,40 @@ def test_without_paho_the_error_names_the_extra(monkeypatch):
     monkeypatch.setitem(sys.modules, 'paho', None)
     with pytest.raises(ConfigurationError, match=r'\[vda5050\]'):
         require_paho()
+
+
+def test_a_process_that_was_frozen_sends_no_old_command(connect, monkeypatch):
+    link, asleep_s, clock = connect(), [0.0], links._awake_or_asleep_s
+    monkeypatch.setattr(links, '_awake_or_asleep_s', lambda: clock() + asleep_s[0])
+    assert echoes(link, b'first') == [b'first']
+    first, heard = link.take().connection, []
+    asleep_s[0] = links.FROZEN_S + 0.1
+    link.publish(Publication('a', b'late'))
+    wait_until(
+        lambda: heard.extend((got := link.take()).messages) or heard or got.connection > first,
+        'another connection',
+    )
+    assert not heard
+    assert echoes(link, b'second') == [b'second']
+    assert links.FROZEN_S + links.PATIENCE_S < IN_FLIGHT_S
+
+
+@pytest.mark.parametrize('vehicles', [3, 20])
+def test_subscriptions_fit_the_limits_of_aws(connect, monkeypatch, vehicles):
+    client = pytest.importorskip('paho.mqtt.client').Client
+    subscribe, counts = client.subscribe, Counter()
+
+    def limited(self, topics):
+        counts[self] += len(topics)
+        is_taken = len(topics) <= 8 and counts[self] <= 50
+        return subscribe(self, topics) if is_taken else self.disconnect()
+
+    monkeypatch.setattr(client, 'subscribe', limited)
+    kinds = ('state', 'factsheet', 'connection')
+    topics = [f'uagv/v2/acme/{number}/{kind}' for number in range(vehicles) for kind in kinds]
+    link, heard = connect(*topics), []
+    wait_until(lambda: link.take().connection, 'a connection')
+    for topic in ('uagv/v2/acme/stranger/state', *topics):
+        assert link.publish(Publication(topic, b''))
+    wait_until(lambda: heard.extend(link.take().messages) or len(heard) >= len(topics), 'all')
+    assert [one.topic for one in heard] == topics

@@ -5,6 +5,8 @@
 
 No call waits for the network. Each connection has a new client and a clean session, so a command
 is sent at once or never: one that was delayed could release floor that is no longer the vehicle's.
+The member bounds that delay itself, since a broker may raise the keep-alive that it asks for: the
+kernel drops what is not acknowledged in time, and a process that was frozen writes nothing more.
 """
 
 from __future__ import annotations
@@ -15,8 +17,10 @@ import socket
 import ssl
 import struct
 import threading
+import time
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Callable, Collection, Iterable
+from functools import partial
 from importlib.util import find_spec
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -37,6 +41,12 @@ PATIENCE_S = 3
 DEPTH = 16
 """Unread messages that are kept of each topic. The oldest gives way."""
 MOST_UNSENT = 256
+FROZEN_S = 4.0
+"""[s] without a turn of the network thread, which turns each second, after which its connection
+is given up. With `PATIENCE_S`, this stays below the sender's `IN_FLIGHT_S`."""
+MOST_PER_SUBSCRIBE, MOST_SUBSCRIPTIONS = 8, 50
+"""Topics in one packet and in one connection that AWS IoT Core takes. MQTT 3.1.1 lets no broker
+tell its limits."""
 
 
 class Arrivals(NamedTuple):
@@ -80,6 +90,9 @@ class BrokerLink:
         self._inbox: dict[str, deque[tuple[int, Publication]]] = {
             topic: deque(maxlen=DEPTH) for topic in topics
         }
+        self._filters = deque(_sets_of_filters(self._inbox))
+        """The first is asked for. The next gets its turn if the broker does not grant it."""
+        self._unconfirmed: list[str] = []
         self._arrivals = itertools.count()
         self._lock = threading.Lock()
         self._client: Client | None = None
@@ -126,6 +139,9 @@ class BrokerLink:
                 )
             except (ConfigurationError, OSError, ValueError) as error:
                 self._end(str(error))
+            if self._unconfirmed:
+                self._unconfirmed = []
+                self._filters.rotate(-1)
             self._closed.wait(RETRY_S)
 
     def _serve(self) -> None:
@@ -142,6 +158,7 @@ class BrokerLink:
             client.username_pw_set(access.username, access.password or None)
         client.connect_timeout = PATIENCE_S
         client.on_socket_open = lambda _client, _data, opened: _never_deliver_late(opened)
+        _stop_after_freeze(client, lambda: self._end('this process has stood still'))
         client.on_connect = self._on_connect
         client.on_subscribe = self._on_subscribe
         client.on_message = self._on_message
@@ -175,15 +192,23 @@ class BrokerLink:
         if code.is_failure:
             self._end(f'it refuses the connection ({code}); check the user name and the password')
         else:
-            client.subscribe(
-                [(topic, int(topic.endswith('/connection'))) for topic in self._inbox]
-            )
+            self._unconfirmed = self._filters[0]
+            self._subscribe(client)
+
+    def _subscribe(self, client: Client) -> None:
+        topics = self._unconfirmed[:MOST_PER_SUBSCRIBE]
+        client.subscribe([(topic, int(topic.endswith('/connection'))) for topic in topics])
 
     def _on_subscribe(self, client: Client, _data: Any, _id: int, codes: Any, _more: Any) -> None:
         if refused := [
-            one for one, code in zip(self._inbox, codes, strict=False) if code.is_failure
+            one for one, code in zip(self._unconfirmed, codes, strict=False) if code.is_failure
         ]:
             self._end(f'it refuses a subscription to {refused[0]}; let this user read that topic')
+            return
+        self._unconfirmed = self._unconfirmed[MOST_PER_SUBSCRIBE:]
+        if self._unconfirmed:
+            self._subscribe(client)
+            return
         with self._lock:
             if not self._ended.is_set():
                 self._client, self._unsent, self.trouble = client, deque(), ''
@@ -196,6 +221,41 @@ class BrokerLink:
         with self._lock:
             if taken.topic in self._inbox:
                 self._inbox[taken.topic].append((next(self._arrivals), taken))
+
+
+def _sets_of_filters(topics: Collection[str]) -> list[list[str]]:
+    """The topics themselves, which any access list allows. If those are many, also a few filters
+    with wildcards for the manufacturer and the serial number."""
+    if len(topics) <= MOST_SUBSCRIPTIONS:
+        return [list(topics)]
+    levels = (topic.split('/') for topic in topics)
+    wide = {'/'.join([*x[:-3], *['+'] * len(x[-3:-1]), x[-1]]) for x in levels}
+    return [list(topics), sorted(wide)]
+
+
+def _awake_or_asleep_s() -> float:
+    """Steady time that goes on while the computer is suspended, where the system has that."""
+    return time.clock_gettime(getattr(time, 'CLOCK_BOOTTIME', time.CLOCK_MONOTONIC))
+
+
+def _stop_after_freeze(client: Any, on_freeze: Callable[[], None]) -> None:
+    """Keep a process that wakes from writing old commands. paho writes its queue before it
+    checks its keep-alive."""
+    from paho.mqtt.enums import MQTTErrorCode
+
+    turned_at: float | None = None
+
+    def guarded(step: Callable[[], int]) -> int:
+        nonlocal turned_at
+        now = _awake_or_asleep_s()
+        if turned_at is not None and now - turned_at > FROZEN_S:
+            on_freeze()
+            return MQTTErrorCode.MQTT_ERR_CONN_LOST
+        turned_at = now
+        return step()
+
+    client.loop_write = partial(guarded, client.loop_write)
+    client.loop_misc = partial(guarded, client.loop_misc)
 
 
 def _never_deliver_late(opened: Any) -> None:

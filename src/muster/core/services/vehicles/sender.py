@@ -34,7 +34,7 @@ ASK_S, ASK_SILENT_S = 2.0, 5.0
 """[s] without a state after which a vehicle with an order is asked for one; or one that is not
 heard at all."""
 IN_FLIGHT_S = 8.0
-"""[s] after which the broker has closed a connection that had stalled, by its keep-alive."""
+"""[s] after which a member's link has handed a command to the broker, or has dropped it."""
 FACTSHEET_REQUESTS = 3
 """By one leader. Some vehicles have no factsheet."""
 PROBES = 3
