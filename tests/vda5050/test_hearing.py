@@ -240,3 +240,19 @@ def test_whatever_arrives_gives_news_that_can_be_passed_on_or_an_alert(
         if news is not None and not isinstance(news, Warn):
             assert msgspec.msgpack.decode(msgspec.msgpack.encode(news), type=VehicleNews) == news
     assert kinds == {True, False}
+
+
+@pytest.mark.parametrize(
+    ('limits', 'read'),
+    [
+        ({'maxArrayLens': {'order.nodes': 5, 'order.edges': 0}}, (5, 0, 0)),
+        ({'maximumArrayLengths': {'order.nodes': 9, 'order.edges': 3}}, (4, 0, 0)),
+        ({'maxArrayLens': {'stateNodeStates': 3}, 'timing': {'minOrderInterval': 2}}, (0, 3, 2)),
+        ({'timing': {'minimumOrderInterval': 0.5}}, (0, 0, 0.5)),
+        ({'maxArrayLens': {'order.nodes': None, 'order.edges': -1}, 'timing': []}, (0, 0, 0)),
+        ('none', (0, 0, 0)),
+    ],
+)
+def test_the_limits_of_a_factsheet_are_read(tmp_path, limits, read):
+    sheet = hear(codec_for(tmp_path), 'factsheet', SHEET | {'protocolLimits': limits})
+    assert (sheet.most_nodes, sheet.most_base, sheet.order_interval_s) == read

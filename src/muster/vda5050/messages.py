@@ -9,7 +9,7 @@ Where version 3.0 has renamed a field, both names are here. What a decision rest
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal
 
 import msgspec
 from msgspec import Meta
@@ -234,6 +234,7 @@ class Sheet(Message, frozen=True, kw_only=True):
     protocol_features: ProtocolFeatures = ProtocolFeatures()
     agv_protocol_features: ProtocolFeatures = ProtocolFeatures()
     """As libVDA5050++ names it."""
+    protocol_limits: Any = None
     load_specification: LoadSpecification = LoadSpecification()
     agv_geometry: Geometry = Geometry()
     mobile_robot_geometry: Geometry = Geometry()

@@ -77,6 +77,7 @@ def state_of(state: State, pose: Pose2D | None, unreliable: Collection[str]) -> 
         loads=None if loads is None else len(loads),
         load_radius_m=_radius_m(loads or ()),
         is_automatic=state.operating_mode in ('AUTOMATIC', 'SEMIAUTOMATIC'),
+        is_intervened=state.operating_mode == 'INTERVENED',
         is_estopped=estop != 'NONE',
         battery=min(max(percent / 100, 0.0), 1.0),
         is_charging=battery.charging,
@@ -148,6 +149,9 @@ def factsheet_of(sheet: Sheet) -> Factsheet:
     features = sheet.protocol_features, sheet.agv_protocol_features
     actions = [one for x in features for one in (*x.agv_actions, *x.mobile_robot_actions)]
     at_nodes = [one.action_type for one in actions if 'NODE' in one.action_scopes]
+    limits = sheet.protocol_limits
+    lengths = _stated(limits, 'maxArrayLens', 'maximumArrayLengths')
+    timing = _stated(limits, 'timing')
     return Factsheet(
         speed=size.speed_max or size.maximum_speed,
         radius_m=body_m and max(body_m, size.length / 2, _radius_m(loads.load_sets)),
@@ -155,4 +159,27 @@ def factsheet_of(sheet: Sheet) -> Factsheet:
         most_loads=len(loads.load_positions),
         payload_kg=kind.max_load_mass or kind.maximum_load_mass,
         actions=tuple(at_nodes[:MOST_ACTIONS]),
+        most_nodes=_most_nodes(lengths.get('ordernodes', 0), lengths.get('orderedges', 0)),
+        most_base=_most_nodes(
+            lengths.get('statenodestates', 0), lengths.get('stateedgestates', 0)
+        ),
+        order_interval_s=timing.get('minorderinterval') or timing.get('minimumorderinterval', 0.0),
     )
+
+
+def _stated(limits: object, *names: str) -> dict[str, float]:
+    """The limits of a section, by the letters of their names, since bridges cannot write a dot
+    in one. What is malformed is left out, so that the rest of the factsheet still counts."""
+    sections = (limits.get(name) for name in names) if isinstance(limits, dict) else ()
+    return {
+        ''.join(filter(str.isalpha, key)).lower(): float(value)
+        for section in sections
+        if isinstance(section, dict)
+        for key, value in section.items()
+        if type(value) in (int, float) and 0 < value < 2**32
+    }
+
+
+def _most_nodes(nodes: float, edges: float) -> int:
+    """0 if neither is limited. No vehicle can drive with fewer than two."""
+    return min((max(int(one), 2) for one in (nodes, edges and edges + 1) if one), default=0)

@@ -141,3 +141,13 @@ def test_an_inferred_state_is_no_sign_of_life_and_none_outlasts_the_connection()
     assert (heard.state, heard.state_at, heard.is_offline) == (state(4), 1, True)
     link.linked(False)
     assert (link.news_of('cart').state, link.news_of('cart').factsheet) == (None, Factsheet())
+
+
+def test_without_a_leader_a_stop_waits_for_the_end_of_manual_mode():
+    member = Member(leader='')
+    member.link.heard('cart', state(is_automatic=False), 10)
+    member.link.stop_asked('cart', True, 10)
+    member.tick(ticks(30, 10))
+    member.link.heard('cart', state(), 30.25)
+    member.tick([30.5])
+    assert member.times_of('startPause') == [30.5]

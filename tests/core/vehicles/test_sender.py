@@ -135,3 +135,28 @@ def test_a_vehicle_gets_some_time_to_stop_charging(stops_charging, answers, time
     leader = Leader(stops_charging=stops_charging).run(record(), IDLE, [10, 11], must_unplug=True)
     shown = state(actions={leader.published[0][1].id: ActionStatus.FINISHED} if answers else {})
     assert first(lambda now: leader.sender.has_tried_to_unplug(shown, now), ticks(40, 11)) == time
+
+
+@pytest.mark.parametrize('is_intervened', [False, True])
+def test_a_vehicle_gets_commands_only_as_its_operating_mode_allows(is_intervened):
+    recorded = record(CANCELLED, halt=Halt.WANTED)
+    manual = state(is_automatic=False, is_intervened=is_intervened)
+    leader = Leader().run(recorded, manual, ticks(100, 10), must_unplug=True, sheet=None)
+    assert {x.type for _, x in leader.published} == ({'cancelOrder'} if is_intervened else set())
+    assert leader.run(recorded, state(), [101]).times_of('startPause') == [101]
+
+
+def test_a_stop_is_sent_to_a_vehicle_that_fell_silent_in_manual_mode():
+    leader = Leader()
+    for leader.now in (44, 45):
+        heard = Heard(state(is_automatic=False), 10)
+        leader.sender.send(record(halt=Halt.WANTED), heard, None, False, leader.now)
+    assert leader.times_of('startPause') == [45]
+
+
+def test_orders_keep_the_interval_of_the_factsheet_and_a_cancellation_does_not_wait():
+    sheet = Factsheet(order_interval_s=3)
+    leader = Leader().run(record(order()), unseen(), [10], sheet=sheet)
+    leader.run(record(order(update=1)), state(), ticks(17, 10.25), sheet=sheet)
+    leader.run(record(CANCELLED), state(), [17.25], sheet=sheet)
+    assert (leader.times_of('order'), leader.times_of('cancelOrder')) == ([10, 13, 16], [17.25])

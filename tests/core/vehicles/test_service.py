@@ -10,7 +10,12 @@ from tests.plane import first, pose, ticks
 
 from muster.core.coordinator.base.events import BrokerLinked, VehicleHeard
 from muster.core.ledger import commands
-from muster.core.services.vehicles.types.messages import ActionStatus, Connection, VehicleError
+from muster.core.services.vehicles.types.messages import (
+    ActionStatus,
+    Connection,
+    Factsheet,
+    VehicleError,
+)
 from muster.core.types import Pause, Step, Stop, TaskState
 from muster.core.waits import WaitKind
 
@@ -339,3 +344,31 @@ def test_a_vehicle_on_its_charger_stays_there_during_an_evacuation():
     depot.stage.do(commands.SetEvacuation('on', True, depot.now))
     depot.run()
     assert depot.trips == [('b', 'startCharging')] and not depot.times_of('stopCharging')
+
+
+@pytest.mark.parametrize(
+    'limits', [{'most_nodes': 2}, {'most_nodes': 3}, {'most_nodes': 5}, {'most_base': 2}], ids=str
+)
+def test_a_vehicle_arrives_by_orders_within_the_limits_of_its_factsheet(limits):
+    depot = Depot()
+    depot.service.take(VehicleHeard('cart', Factsheet(**limits)), depot.now)
+    depot.give('pick', places='f')
+    for _ in range(6):
+        if (last := depot.orders[-1]).nodes[-1].is_released:
+            depot.arrive()
+            if last.action:
+                break
+        else:
+            end = [one for one in last.nodes if one.is_released][-1]
+            depot.run(
+                order_id=last.id,
+                update=last.update,
+                last_sequence=end.sequence,
+                pose=end.pose,
+                nodes_left=1,
+            )
+    assert depot.trips[-1] == ('f', 'pick')
+    assert [one.state for one in depot.ledger.tasks.values()] == [TaskState.DONE]
+    for one in depot.orders:
+        assert len(one.nodes) <= limits.get('most_nodes', 6)
+        assert sum(node.is_released for node in one.nodes) <= limits.get('most_base', 6)

@@ -31,7 +31,7 @@ from muster.core.services.vehicles.courtesy import Courtesy
 from muster.core.services.vehicles.lanes import VehicleLanes
 from muster.core.services.vehicles.routes import Mover, RoutePlanner
 from muster.core.services.vehicles.types.config import VehicleConfig
-from muster.core.services.vehicles.types.messages import AT_NODE_M, VehicleState
+from muster.core.services.vehicles.types.messages import AT_NODE_M, Factsheet, VehicleState
 from muster.core.services.vehicles.types.records import Release, VehicleRecord
 from muster.core.types import Pose2D, RobotId
 
@@ -72,6 +72,8 @@ class Driver:
         """It is charging, and is to get an order."""
         self.unplugs_itself = False
         """`stopCharging` has not ended its charging, so it gets the order all the same."""
+        self.factsheet = Factsheet()
+        """Its orders keep to the limits that this states."""
         self._name, self._home, self._controller, self._planner = name, home, controller, planner
         self._mover: Mover | None = None
         self._level, self._room_m, self._speed = '', TRACK_M, 1.0
@@ -314,7 +316,8 @@ class Driver:
         on_node = [x for x in mover.entries[:1] if lanes.is_at(mover.held[-1], x)]
         path = mover.line(on_node)
         first = len(path)
-        for place in mover.route[:MOST_POINTS]:
+        room = orders.room_for(record.open_order, state, self.factsheet, MOST_POINTS)
+        for place in lanes.first_nodes(mover.route[:MOST_POINTS], room):
             if not self._planner.may_drive(mover, path[-1], lanes.points[place]):
                 break
             path.append(lanes.points[place])
@@ -334,7 +337,8 @@ class Driver:
         update = self._next_release(mover, record, state)
         aim = aim if self._is_for_aim else None
         action, is_for_work = (aim.action, aim.is_for_work) if aim else (None, False)
-        release = orders.extended(update, lanes, mover.route, count, action, is_for_work)
+        most = self.factsheet.most_nodes
+        release = orders.extended(update, lanes, mover.route, count, action, is_for_work, most)
         mover.held, mover.entries = mover.held + path[1 : first + count], [mover.route[count - 1]]
         mover.route, mover.is_busy = mover.route[count:], release.is_complete
         self._path, self._needs_floor = [], False

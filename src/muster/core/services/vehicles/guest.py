@@ -120,6 +120,7 @@ class Guest:
         if record is None or wanted != record:
             self._commit(replace(wanted, revision=record.revision if record else 0), now)
             return
+        self.driver.factsheet = heard.factsheet or self.driver.factsheet
         state = self._fresh_state(record, heard, now.work)
         pose = state.pose if state is not None else None
         if state is not None and pose is not None:

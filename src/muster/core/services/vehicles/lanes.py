@@ -70,6 +70,11 @@ class VehicleLanes:
         """A part of a route without the bends at its end."""
         return route[: max((n for n, x in enumerate(route, 1) if x not in self.bends), default=0)]
 
+    def first_nodes(self, route: Sequence[str], count: int) -> Sequence[str]:
+        """The start of a route with at most so many nodes. Bends do not count."""
+        nodes = [n for n, place in enumerate(route) if place not in self.bends]
+        return self.to_last_node(route[: nodes[count]]) if len(nodes) > count else route
+
     def place_of(self, stop: Stop) -> str:
         """The place that a task's stop means; empty if it is none."""
         if stop.place:

@@ -18,6 +18,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.services.vehicles import orders
 from muster.core.services.vehicles.types.config import VehicleConfig
 from muster.core.services.vehicles.types.messages import (
+    CANCEL_ORDER,
     START_PAUSE,
     STOP_PAUSE,
     Connection,
@@ -61,6 +62,14 @@ class Heard:
             self.factsheet = news
         else:
             self.is_offline = not news.is_online
+
+    def allows(self, kind: str, silent_s: float, now: float) -> bool:
+        """Whether its operating mode allows a kind of command (VDA 5050 3.0, section 6.6.6). The
+        mode of a silent vehicle is not known, so no stop is kept from it."""
+        state = self.state
+        if state is None or state.is_automatic or now - self.state_at >= silent_s:
+            return True
+        return state.is_intervened and kind == CANCEL_ORDER
 
 
 class Link:
@@ -211,7 +220,10 @@ class Link:
             return
         state, since = self._own[name].state, self._own_stops.get(name, (None, now))[1]
         is_due = state is None or state.is_driving or now - since < INSISTS_S
-        if is_due and not (state and state.is_paused):
+        if not self._own[name].allows(START_PAUSE, self._vehicles[name].silent_s, now):
+            if name in self._own_stops:  # It is insisted on once the vehicle is automatic again.
+                self._own_stops[name] = (self._own_stops[name][0], now)
+        elif is_due and not (state and state.is_paused):
             self._publish(name, self.instant(START_PAUSE), top)
         self._pauses[name] = (now + REPORT_S, True)
 

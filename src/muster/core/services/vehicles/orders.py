@@ -20,6 +20,7 @@ from muster.core.services.vehicles.types.messages import (
     AT_NODE_M,
     Action,
     ActionStatus,
+    Factsheet,
     OrderNode,
     VehicleOrder,
     VehicleState,
@@ -175,6 +176,16 @@ def next_update(order: Release, state: VehicleState) -> Release:
     return replace(order, update=order.update + 1, nodes=nodes, stitch=nodes[-1].sequence)
 
 
+def room_for(order: Release | None, state: VehicleState, sheet: Factsheet, most: int) -> int:
+    """How many nodes the next order or update may release, by a factsheet, up to `most`."""
+    if sheet.most_nodes:  # It begins with a released node, and goes on only if it has a horizon.
+        most = min(most, max(sheet.most_nodes - 2, 1))
+    if sheet.most_base:
+        base = sum(x.sequence % 2 == 0 for x in ahead_of(order, state)) if order else 1
+        most = min(most, max(sheet.most_base - base, 0))
+    return most
+
+
 def extended(
     order: Release,
     lanes: VehicleLanes,
@@ -182,14 +193,17 @@ def extended(
     released: int,
     action: tuple[str, str] | None,
     is_for_work: bool,
+    most_nodes: int = 0,
 ) -> Release:
     """An order without a horizon, continued along a route of which some nodes are released.
 
     Parameters
     ----------
     action : its type and parameters, at the end of the route.
+    most_nodes : in the message, by the vehicle's factsheet; 0 for no limit.
     """
     nodes, told = list(order.nodes), lanes.to_last_node(route[: released + MOST_HORIZON])
+    told = lanes.first_nodes(told, most_nodes - 1) if most_nodes else told
     for index, place in enumerate(told):
         before, pose = nodes[-1], lanes.roadmap.on_level(lanes.roadmap.places[place])
         limits = (lanes.speed_limit(before.pose, pose), before.speed * (before.sequence % 2))

@@ -52,7 +52,8 @@ class Sender:
 
     def __init__(self, vehicle: VehicleConfig, link: Link, top: Replica) -> None:
         self._name, self._link, self._top = vehicle.name, link, top
-        self._vehicle = vehicle
+        self._vehicle, self._heard = vehicle, Heard()
+        self._ordered_at = -math.inf
         self._sent_at: dict[str, float] = {}
         self._copies: Counter[str] = Counter()
         """By action type, since the situation last changed."""
@@ -114,7 +115,7 @@ class Sender:
         ----------
         state : None while the vehicle is silent.
         """
-        order = record.open_order
+        order, self._heard = record.open_order, heard
         self._note_situation(record, heard, state, must_unplug)
         is_due = record.halt is Halt.WANTED and not self._link.passes_on_stop(self._name)
         if is_due and not (state and state.is_paused):
@@ -163,7 +164,8 @@ class Sender:
             *(self._link.speaker, heard.is_offline, record.halt, must_unplug),
             order and (order.key, order.is_over),
             state and (state.order_id, state.update, state.last_sequence, state.is_paused),
-            state and (state.is_driving, order and orders.status_of(order, state)),
+            state and (state.is_automatic, state.is_driving),
+            state and (order and orders.status_of(order, state)),
         )
         if facts != self._situation[0] or orders.has_moved(self._situation[1], pose):
             self._situation = (facts, pose)
@@ -198,19 +200,34 @@ class Sender:
         if not (self._vehicle.takes_updates or order.is_cancelled):
             # It would carry out a second copy too, so none may be on its way.
             is_answered = state_at >= max(last_at + IN_FLIGHT_S, self.late_copies_until)
-        if not is_shown and is_answered and self._is_due(_ORDER, now, REPEAT_S):
+        sheet, kind = (
+            self._heard.factsheet,
+            messages.CANCEL_ORDER if order.is_cancelled else _ORDER,
+        )
+        if kind == _ORDER and sheet and now < self._ordered_at + sheet.order_interval_s:
+            first_at = first_at if count else now
+        elif (
+            not is_shown
+            and is_answered
+            and self._allows(kind, now)
+            and self._is_due(_ORDER, now, REPEAT_S)
+        ):
             count += 1
+            self._ordered_at = now if kind == _ORDER else self._ordered_at
             self._link.tell(self._name, command, self._top)
         self._order = (order.key, first_at, count)
         return not is_shown
 
     def _repeat(self, kind: str, now: float, period_s: float = REPEAT_S) -> str:
         """Publish an instant action that may be done twice, if that is due; returns its id."""
-        if not self._is_due(kind, now, period_s):
+        if not (self._allows(kind, now) and self._is_due(kind, now, period_s)):
             return ''
         action = self._link.instant(kind)
         self._link.tell(self._name, action, self._top)
         return action.id
+
+    def _allows(self, kind: str, now: float) -> bool:
+        return self._heard.allows(kind, self._vehicle.silent_s, now)
 
     def _is_due(self, kind: str, now: float, period_s: float) -> bool:
         """Whether to publish another copy, which is then counted."""

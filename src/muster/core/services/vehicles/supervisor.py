@@ -269,10 +269,13 @@ class Supervisor:
         is_late = self._state_at - self._halted_at >= limit_s
         self.ignores_pause = is_late and state is not None and state.is_driving
         is_overdue = record.halt is Halt.ENDING and state is not None and state.is_paused
+        is_overdue &= state is not None and state.is_automatic
         self._resumed_at = min(self._resumed_at, self._now) if is_overdue else math.inf
         is_overdue &= self._state_at - self._resumed_at >= RESUMES_S
         self.stays_paused = self.words(None, state) if state and is_overdue else ''
         self.unconfirmed_stop = ''
         if self._now - self._halted_at >= STOPS_S:
             words = 'it is not heard' if state is None else self.words(None, state)
+            if state is not None and not state.is_automatic:
+                words = 'it is not in automatic mode, so only the person at it can stop it'
             self.unconfirmed_stop = f'has not confirmed that it is paused: {words}'

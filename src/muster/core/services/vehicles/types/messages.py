@@ -91,6 +91,8 @@ class VehicleState(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """It reports only nodes, and stands somewhere on the line from its pose along these."""
     lacks_pause: bool = False
     """It does not say whether it is paused, so `is_paused` follows from its finished actions."""
+    is_intervened: bool = False
+    """It is not automatic, but keeps its order, and takes `cancelOrder`."""
 
 
 class Factsheet(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, tag='factsheet'):
@@ -105,6 +107,12 @@ class Factsheet(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, t
     lacks_outline: bool = False
     """`radius_m` allows for a reported point anywhere along its length."""
     most_loads: int = 0
+    most_nodes: int = 0
+    """In one order or update, with the node at which that begins."""
+    most_base: int = 0
+    """Nodes in its base."""
+    order_interval_s: float = 0.0
+    """[s] at least between two orders or updates."""
 
 
 class Connection(msgspec.Struct, frozen=True, tag='connection'):
