@@ -25,7 +25,14 @@ from muster.runtime.files.share import share_folder
 from muster.runtime.paths import user_path
 from muster.runtime.processes.process_specs import namespace_of
 
-RELEASES = ['jazzy', 'humble']
+RELEASES = {
+    'humble': ('common', 'humble'),
+    'jazzy': ('common', 'jazzy'),
+    'kilted': ('common', 'jazzy'),
+    'lyrical': ('common', 'jazzy', 'lyrical'),
+}
+"""The files of config/nav2 that each gets."""
+DISTRO = os.environ.get('ROS_DISTRO', '')
 SMOOTHED = 'cmd_vel_smoothed'
 SERVERS = (
     ('nav2_controller', 'controller_server', names.NAV2_INPUT),
@@ -43,9 +50,13 @@ ARGUMENTS = (
     DeclareLaunchArgument('robot', description='The robot, by its name in the team file.'),
     DeclareLaunchArgument(
         'release',
-        default_value='humble' if os.environ.get('ROS_DISTRO') == 'humble' else 'jazzy',
-        description='Nav2 release: humble if ROS_DISTRO says so, and otherwise jazzy.',
-        choices=RELEASES,
+        default_value=DISTRO
+        if DISTRO in RELEASES
+        else 'lyrical'
+        if DISTRO > 'lyrical'
+        else 'jazzy',
+        description='Nav2 release, by ROS_DISTRO: lyrical for a later one, and jazzy without.',
+        choices=list(RELEASES),
     ),
     DeclareLaunchArgument(
         'nav2_parameters',
@@ -78,9 +89,7 @@ ARGUMENTS = (
 def servers(context: LaunchContext) -> list[Node]:
     """Nav2's servers, and the lifecycle manager that activates them."""
     given = given_arguments(context, ARGUMENTS)
-    files = [
-        share_folder() / 'config/nav2' / f'{one}.yaml' for one in ('common', given['release'])
-    ]
+    files = [share_folder() / 'config/nav2' / f'{one}.yaml' for one in RELEASES[given['release']]]
     if given['nav2_parameters']:
         files.append(user_path(given['nav2_parameters']).resolve())
         if not files[-1].is_file():

@@ -1,5 +1,5 @@
-# Nav2 for a humanoid that muster commands: the parameters that Jazzy and Humble share.
-# jazzy.yaml or humble.yaml adds the rest. The keys match the nodes in any namespace.
+# Nav2 for a humanoid that muster commands: the parameters that all releases share.
+# The other files add the rest. The keys match the nodes in any namespace.
 # Change the radius (three times) and the speeds to those of your robot.
 
 /**/bt_navigator:

@@ -1,11 +1,11 @@
-# What Jazzy's Nav2 needs besides common.yaml.
+# What Nav2 needs from Jazzy on, besides common.yaml. Do not set bt_navigator's error_code_names:
+# its default suits Jazzy, and later releases refuse to start with it.
 
 /**/bt_navigator:
   ros__parameters:
     navigators: [navigate_to_pose]
     navigate_to_pose:
       plugin: nav2_bt_navigator::NavigateToPoseNavigator
-    error_code_names: [compute_path_error_code, follow_path_error_code]
 
 /**/planner_server:
   ros__parameters:

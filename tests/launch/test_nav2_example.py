@@ -15,7 +15,7 @@ from muster.execution import route_follower
 from muster.execution.building_access import HOLDS_M
 from muster.execution.thresholds import BEFORE_M
 
-RELEASES = ['jazzy', 'humble']
+RELEASES = ['humble', 'jazzy', 'kilted', 'lyrical']
 
 
 @pytest.fixture(autouse=True)
@@ -83,3 +83,19 @@ def test_topics_are_those_of_the_robot_in_its_team(tmp_path):
     topics = [planner.remappings[name] for name in ('scan', '/tf', '/a/g1_1/map')]
     assert topics == ['/a/g1_1/scan', '/a/g1_1/tf', '/map']
     assert parameters(planner, 'planner_server')['GridBased.tolerance'] == 0.3
+
+
+@pytest.mark.parametrize(
+    ('distro', 'checker'),
+    [
+        ('kilted', 'goal_checker'),
+        *((one, 'general_goal_checker') for one in ('lyrical', 'rolling')),
+    ],
+)
+def test_releases_after_jazzy_get_parameters_that_they_accept(monkeypatch, distro, checker):
+    monkeypatch.setenv('ROS_DISTRO', distro)
+    servers = nodes()
+    assert 'error_code_names' not in parameters(servers['bt_navigator'], 'bt_navigator')
+    controller = parameters(servers['controller_server'], 'controller_server')
+    assert controller['goal_checker_plugins'] == [checker]
+    assert BEFORE_M + controller[f'{checker}.xy_goal_tolerance'] < HOLDS_M
