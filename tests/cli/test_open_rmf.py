@@ -13,7 +13,7 @@ import json
 import threading
 import time
 from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -29,7 +29,7 @@ from tests.waiting import wait_until
 from muster.cli.main import cli
 from muster.client.ros.live_runs import LiveRuns
 from muster.rmf_adapter import interfaces, server_link, service, topics
-from muster.rmf_adapter.adapter import Terms
+from muster.rmf_adapter.adapter import FleetAdapter, Terms
 from muster.rmf_adapter.server_link import ServerLink
 from muster.rmf_adapter.service import relay
 from muster.rmf_adapter.topics import QUALITY, RmfTopics
@@ -255,3 +255,27 @@ def test_without_the_messages_of_rmf_the_command_says_where_to_get_them(
     assert result.exit_code == 2
     assert 'is not installed here' in result.output
     assert 'apt install' in result.output
+
+
+@pytest.mark.parametrize(
+    ('signals', 'count'),
+    [
+        ([(True, ['humanoids']), (False, ['forklifts'])], 2),
+        ([(True, ['forklifts'])], 0),
+        ([(True, ['humanoids']), (False, [])], 0),
+    ],
+)
+def test_an_emergency_of_the_fleet_is_passed_on_until_the_team_answers(signals, count) -> None:
+    side, asked = RmfTopics(Tools(), MESSAGES), []  # type: ignore[arg-type]
+    side.signals = [SimpleNamespace(is_emergency=x, fleet_names=named) for x, named in signals]
+
+    def ask(request: Any) -> Future:
+        answer: Future = Future()
+        answer.set_result(SimpleNamespace(accepted=True) if asked else None)
+        asked.append(request.is_evacuating)
+        return answer
+
+    fleet = FleetAdapter(side, lambda: None, ask, Terms('humanoids'), Nobody())
+    for is_led in (False, True, True, True, True):
+        fleet._answer(0.0, is_led)
+    assert asked == [True] * count

@@ -11,7 +11,7 @@ from std_msgs.msg import Bool
 from tests.inputs.ros_robot import FUSE, ros_node
 from tests.inputs.teams import Team
 
-from muster.ros.base import qos, steady
+from muster.ros.base import names, qos, steady
 from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.coordinator.fire_alarm import FireAlarm
 
@@ -28,7 +28,8 @@ class Alarmed(Team):
         return self.robots['r1'].coordinator.ledger.duty.is_evacuating
 
     def hears(self, *values, profile=qos.SENSORS):
-        (hear,) = (x.callback for x in self.node.subscriptions if x.qos_profile is profile)
+        alarms = (x for x in self.node.subscriptions if x.topic == names.FIRE_ALARM)
+        (hear,) = (x.callback for x in alarms if x.qos_profile is profile)
         for value in values:
             hear(Bool(data=value))
         for _ in range(30):

@@ -9,10 +9,12 @@ import os
 import subprocess
 import sys
 from contextlib import ExitStack
+from types import SimpleNamespace
 
 import pytest
 from conftest import ROBOTS
 from muster_msgs.msg import Stop, TaskRequest, TaskSpec
+from rcl_interfaces.msg import ParameterValue
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from std_msgs.msg import Bool, String
 from tests.docs.pages import DOCS, blocks
@@ -53,6 +55,35 @@ def test_the_fire_alarm_is_heard_with_any_ordinary_qos(wire, reliability, durabi
     wire.repeat(lambda: publisher.publish(Bool(data=True)), lambda: requests, 'a request')
     assert requests[0].is_evacuating
     assert not PublisherCheck(wire.node).problems()
+
+
+@pytest.mark.parametrize('fleets', [[], ['forklifts', 'lab']])
+def test_an_emergency_signal_counts_unless_it_is_for_other_fleets(wire, monkeypatch, fleets):
+    # The wheels lack rmf_fleet_msgs, so another message carries its two fields.
+    monkeypatch.setattr(ParameterValue, 'is_emergency', ParameterValue.bool_value, False)
+    monkeypatch.setattr(ParameterValue, 'fleet_names', ParameterValue.string_array_value, False)
+    module = SimpleNamespace(EmergencySignal=ParameterValue)
+    monkeypatch.setitem(sys.modules, 'rmf_fleet_msgs.msg', module)
+    publisher = wire.node.create_publisher(ParameterValue, names.EMERGENCY_SIGNAL, qos.STATE)
+    for named in (['forklifts'], fleets):
+        ours, theirs = [], []
+        for fleet, requests in (('lab', ours), ('forklifts', theirs)):
+            FireAlarm(wire.node, FUSE, requests.append, bool, fleet)
+        publisher.publish(ParameterValue(bool_value=True, string_array_value=named))
+        wire.until(lambda theirs=theirs: len(theirs) > 2, 'requests of the other fleet')
+        assert bool(ours) == (named is fleets)
+
+
+def test_an_emergency_signal_that_cannot_be_read_is_named(wire, monkeypatch):
+    monkeypatch.setitem(sys.modules, 'rmf_fleet_msgs.msg', None)
+    FireAlarm(wire.node, FUSE, [].append, bool)
+    rmf = SimpleNamespace(node_namespace='/', node_name='rmf', qos_profile=qos.STATE)
+    rmf.topic_type = 'rmf_fleet_msgs/msg/EmergencySignal'
+    # One process cannot use two types on a topic.
+    monkeypatch.setattr(wire.node, 'count_publishers', lambda x: x == names.EMERGENCY_SIGNAL)
+    monkeypatch.setattr(wire.node, 'get_publishers_info_by_topic', lambda topic: [rmf])
+    (problem,) = PublisherCheck(wire.node).problems()
+    assert names.EMERGENCY_SIGNAL in problem
 
 
 def test_a_latched_state_is_heard_and_a_weaker_qos_is_named(wire):

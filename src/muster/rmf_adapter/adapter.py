@@ -13,9 +13,10 @@ from typing import Any, Protocol
 
 import msgspec
 
+from muster.client.identity import new_request_id
 from muster.client.jobs.link import Link
 from muster.core.ledger.task import Task
-from muster.core.types import Request, RequestId, Response, Severity, TaskId
+from muster.core.types import Request, RequestId, Response, SetEvacuation, Severity, TaskId
 from muster.invariants.record import Record
 from muster.open_rmf.desk import PATIENCE_S, ApiDesk
 from muster.open_rmf.requests import Fleet, is_addressed
@@ -70,6 +71,8 @@ class FleetAdapter:
         self._asked: dict[RequestId, Future[Response | None]] = {}
         self._name = terms.fleet
         """Of the fleet; without a given one, empty until a team has been heard."""
+        self._is_alarmed = False
+        self._evacuation: Future[Response | None] | None = None
         self._told: dict[TaskId, Task] | None = None
         self._tasks: tuple[Task, ...] = ()
         self._looked_at = 0.0
@@ -99,6 +102,7 @@ class FleetAdapter:
 
     def _answer(self, now: float, is_led: bool) -> None:
         self._listen()
+        self._pass_on_emergency(is_led)
         heard, self._topics.heard = self._topics.heard, []
         for one in heard:
             if one.stale_s:
@@ -119,6 +123,20 @@ class FleetAdapter:
                 self._send(self._desk.answered(response))
         while self._desk.outbox:
             self._topics.respond(*self._desk.outbox.pop(0))
+
+    def _pass_on_emergency(self, is_led: bool) -> None:
+        """Robots hear the signal themselves, but know only the team's name, not the fleet's."""
+        if not self._name:
+            return
+        signals, self._topics.signals = self._topics.signals, []
+        for one in signals:
+            if not one.fleet_names or self._name in one.fleet_names:
+                self._is_alarmed = one.is_emergency
+        if self._evacuation is not None and self._evacuation.done():
+            response, self._evacuation = self._evacuation.result(), None
+            self._is_alarmed &= response is None
+        if self._is_alarmed and is_led and self._evacuation is None:
+            self._evacuation = self._ask(SetEvacuation(new_request_id(), True))
 
     def _send(self, request: Request | None) -> None:
         if request is not None:

@@ -93,6 +93,6 @@ async def relay(
 def _listen(topics: RmfTopics, ear: Executor) -> None:
     """Take in all that has come; the executor hands over one request at a time."""
     count = -1
-    while len(topics.heard) != count:
-        count = len(topics.heard)
+    while len(topics.heard) + len(topics.signals) != count:
+        count = len(topics.heard) + len(topics.signals)
         ear.spin_once(timeout_sec=0.0)

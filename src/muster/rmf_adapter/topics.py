@@ -21,6 +21,7 @@ from std_msgs.msg import String
 
 from muster.core.types import RequestId
 from muster.rmf_adapter.interfaces import TaskMessages
+from muster.ros.base.names import EMERGENCY_SIGNAL
 
 REQUESTS = 'task_api_requests'
 RESPONSES = 'task_api_responses'
@@ -66,6 +67,10 @@ class RmfTopics:
         self._fleet_messages = fleet_messages
         if fleet_messages is not None:
             self._fleet_states = node.create_publisher(fleet_messages.FleetState, FLEET_STATES, 10)
+        self.signals: list[Any] = []
+        """Emergency signals, for whoever takes them out."""
+        if kind := getattr(fleet_messages, 'EmergencySignal', None):
+            node.create_subscription(kind, EMERGENCY_SIGNAL, self._hear_signal, QUALITY)
         self.heard: list[ApiRequest] = []
         """Requests, for whoever takes them out."""
         self._response = messages.ApiResponse
@@ -119,6 +124,9 @@ class RmfTopics:
             self.heard.append(
                 ApiRequest(message.request_id, message.json_msg, now, sent_at, stale_s)
             )
+
+    def _hear_signal(self, message: Any) -> None:
+        self.signals.append(message)
 
     def _take(self, message: Any) -> None:
         self._hear(message, {'source_timestamp': time.time_ns()})

@@ -209,7 +209,8 @@ MEMBER_ALERTS = {
     ),
     'input_incompatible': AlertKind(
         "A node publishes one of the robot's inputs with a type or QoS that cannot be heard",
-        'Change the publisher that it names',
+        'Change the publisher that it names. For `/emergency_signal`, install `rmf_fleet_msgs` of '
+        'Kilted or later on the robot, and restart muster there',
     ),
     'internal_error': AlertKind(
         "An unexpected error ends the robot's process",

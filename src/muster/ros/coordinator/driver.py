@@ -214,6 +214,7 @@ class Driver:
             is_evacuating=lambda: (
                 self.machine is not None and self.machine.coordinator.ledger.duty.is_evacuating
             ),
+            fleet=config.team,
         )
         archive_file = log_folder.parent / FILE_NAME
         copies = LedgerCopies(
