@@ -22,6 +22,7 @@ from typing import TypeAlias
 
 from muster.core.time_steps import EARLIEST_DATE
 from muster.runtime.files.units import parse_duration
+from muster.runtime.files.written_dates import as_iso
 
 When: TypeAlias = float | datetime
 """[s] from now, or a moment with its offset."""
@@ -39,13 +40,8 @@ _DATE = re.compile(
     re.IGNORECASE,
 )
 _COMPACT = re.compile(r'(20\d\d)(\d\d)(\d\d)(?:(\d{4}(?:\d\d)?)(?=$|[Z+-]))?(\D.*)?', re.I)
-_MONTHS = (
-    *('january', 'february', 'march', 'april', 'may', 'june', 'july'),
-    *('august', 'september', 'october', 'november', 'december'),
-)
-_NAMED_MONTH = re.compile(
-    r'(?:(\d{1,2})\.?[ -]([a-z]{3,9})|([a-z]{3,9})\.? (\d{1,2}))[.,]?[ -](\d{4})\b', re.IGNORECASE
-)
+_AMOUNT = re.compile(r'[-+]?\d*[.,]?\d+ ?[a-z]*', re.IGNORECASE)
+_TWO_MEANINGS = 'may have the day or the month first; write it as 2027-03-01'
 _EXPECTED = 'must be a duration, such as 90 (seconds) or 1h30m, or a date: 2027-03-01 17:00'
 
 
@@ -66,8 +62,10 @@ def parse_time(
     day_is_first : how the other dates of the same file are written, for one such as 01/02/2027.
     duration : reads a duration or a number in the conventions of the file.
     """
-    text = _with_month_number(text.strip())
+    text = text.strip()
     date = _DATE.fullmatch(text) or _compact_date(text)
+    if date is None and not _AMOUNT.fullmatch(text):
+        date = _written_date(text, day_is_first)
     if date is None:
         try:
             seconds = math.nan if ':' in text else duration(text)
@@ -84,14 +82,13 @@ def parse_time(
     return _moment(date, is_deadline, needs_offset, day_is_first)
 
 
-def _with_month_number(text: str) -> str:
-    """Rewrite an English date, such as 14 Mar 2027 or March 14, 2027, as in ISO 8601."""
-    if date := _NAMED_MONTH.match(text):
-        day, month = date[1] or date[4], (date[2] or date[3]).lower()
-        for number, name in enumerate(_MONTHS, 1):
-            if name.startswith(month):
-                return f'{date[5]}-{number}-{day}{text[date.end() :]}'
-    return text
+def _written_date(text: str, day_is_first: Callable[[], Collection[bool]]) -> re.Match[str] | None:
+    """Match a date in another spelling. Numbers with points between them have the day first."""
+    orders = {True} if re.match(r'\d+\. ?\d+\.', text) else set(day_is_first()) or {True, False}
+    meanings = {as_iso(text, order) for order in orders} - {''}
+    if len(meanings) > 1:
+        raise ValueError(_TWO_MEANINGS)
+    return _DATE.fullmatch(meanings.pop()) if meanings else None
 
 
 def is_written_date(number: float) -> bool:
@@ -172,7 +169,7 @@ def _moment(
         own = True if date['mark'] == '.' or day == month else day_comes_first(date[0])
         orders = set(day_is_first()) if own is None else {own}
         if len(orders) != 1:
-            raise ValueError('may have the day or the month first; write it as 2027-03-01')
+            raise ValueError(_TWO_MEANINGS)
         if orders == {False}:
             month, day = day, month
     hour, minute, second = (int(one or 0) for one in date.group('hour', 'minute', 'second'))
@@ -187,7 +184,10 @@ def _moment(
     try:
         zone = _zone(date['offset']) if date['offset'] else None
         at = datetime(year, month, day, hour - 24 * days, minute, second, microsecond, zone)
-        return (at + timedelta(days)).astimezone()
+        # A timestamp reads an hour that the clocks skip as the one after it, on every Python.
+        return datetime.fromtimestamp(
+            (at + timedelta(days)).timestamp(), timezone.utc
+        ).astimezone()
     except (ValueError, OverflowError, OSError):
         raise ValueError('there is no such date or time') from None
 
