@@ -162,9 +162,9 @@ def test_a_unit_may_follow_a_no_break_space(read):
     assert (order.spec(0.0).deadline_s, order.spec(0.0).duration_s) == (1200, 5)
 
 
-def test_a_row_without_a_skill_may_be_a_total(read):
-    with pytest.raises(ConfigurationError, match=r'line 3: kind.*total'):
-        read('id;kind;priority\nA;k;200\nTotal;;400\n')
+def test_a_row_without_a_skill_is_refused(read):
+    with pytest.raises(ConfigurationError, match=r'line 3: kind'):
+        read('id;kind;priority\nA;k;200\nB;;400\n')
 
 
 def test_rows_without_an_id_keep_their_keys_when_the_file_is_sorted_or_saved_anew(read):

@@ -9,14 +9,23 @@ import difflib
 import json
 import re
 from collections.abc import Callable, Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
+from muster.client.orders import cells
 from muster.core.types import MISSION
 from muster.runtime.files.moments import When
 from muster.runtime.files.stops import PLACE_PREFIX, stop_of
-from muster.runtime.files.table import Row, Table, has_thousands, is_error, plain_digits
+from muster.runtime.files.table import (
+    Number,
+    Row,
+    Table,
+    Text,
+    has_thousands,
+    is_error,
+    plain_digits,
+)
 from muster.runtime.files.units import parse_angle
 
 ALIASES = {
@@ -58,6 +67,15 @@ _SCIENTIFIC = re.compile(r'-?\d(?:[.,]\d+)?e[-+]\d{1,3}', re.IGNORECASE)
 """As spreadsheets write it. Without the sign, `12E3` is more likely a code."""
 _NUMBER = re.compile(r'-?(?:0|[1-9]\d{0,14})(?:[.,]\d+)?')
 _CODE = re.compile(r'[\w-]*\d[\w-]*')
+_NAME = re.compile(r'parcel|(?:.*_)?(?:id|name)')
+"""Parameters whose values are text, whatever they look like."""
+_UNITS = {
+    **dict.fromkeys(('duration', 'spread', 'deadline_in_s', 'not_before_in_s'), cells.DURATIONS),
+    **dict.fromkeys(('deadline', 'soft_deadline', 'not_before'), cells.DURATIONS),
+    **dict.fromkeys(('x', 'y'), cells.LENGTHS),
+    'yaw': cells.ANGLES,
+    'energy_j': cells.ENERGIES,
+}
 _BETWEEN_STOPS = re.compile(r'\s*(?:->|[;|>\n→])\s*')
 
 
@@ -79,19 +97,36 @@ class LocalTime:
 
 @dataclass(frozen=True)
 class WrittenNumber:
-    """A parameter such as `2.5E+00` or `1,250.5`."""
+    """A parameter such as `2.00`, `2.5E+00` or `1,250.5`, or a name that looks like a number."""
 
     text: str
     value: float
+    is_name: bool = False
 
     @property
-    def number(self) -> float:
+    def meaning(self) -> float | str:
+        """The same for every spelling, since a spreadsheet rewrites numbers when it saves."""
+        if self.is_name:
+            return self.text
         is_whole = self.value.is_integer() and abs(self.value) < 1e15
         return int(self.value) if is_whole else self.value
 
-    def __str__(self) -> str:
-        """Part of a row's request id, which must be the same in every release."""
-        return self.text
+    @property
+    def earlier_forms(self) -> list[tuple[Any, Any]]:
+        """How release 0.7 may have stored it: in the request id, and in the task."""
+        number = replace(self, is_name=False).meaning
+        if self.is_name:
+            return [(number, number)] if str(number) == self.text else []
+        forms: list[tuple[Any, Any]] = [(self.value, self.value)] * isinstance(number, int)
+        is_spelt_out = _SCIENTIFIC.fullmatch(self.text) or has_thousands(self.text)
+        return forms + [(self.text, number)] * bool(is_spelt_out)
+
+    @property
+    def as_written(self) -> tuple[Any, Any]:
+        """The form that it has had in a list that was not saved again."""
+        is_plain = not self.is_name and plain_digits(self.text).lstrip('-').isdigit()
+        forms = [(self.meaning, self.meaning), *self.earlier_forms]
+        return forms[0 if is_plain else -1]
 
 
 def column_name(heading: str) -> str:
@@ -114,6 +149,7 @@ class Columns:
     Attributes
     ----------
     mistakes : of the header.
+    rows : those that hold orders.
     labelled : headings that became labels without saying so.
     doubts : warnings about the rows that were read, with their lines.
     """
@@ -136,6 +172,8 @@ class Columns:
         for index, meaning in enumerate(self._meanings):
             if meaning is not None and meaning[0] and meaning in self._meanings[:index]:
                 self.mistakes.append(f'the column {table.header.cells[index]!r} is there twice')
+        self._scales: dict[int, float] = {}
+        self.rows = self._without_total(self._without_units(table.rows))
         self._readers: dict[str, tuple[str, Callable[[str], Any]]] = {
             **{name: (name, str) for name in ('id', 'kind', 'robot')},
             **{name: (name, self._whole) for name in ('priority', 'retries')},
@@ -156,6 +194,44 @@ class Columns:
             'parameters': ('parameters', _json_object),
         }
 
+    def _without_units(self, rows: list[Row]) -> list[Row]:
+        """Take the units from a row beneath the header. They apply to plain numbers."""
+        units = cells.units_of(rows[0].cells) if rows else None
+        if units is None or not self._lacks_work(rows[0]):
+            return rows
+        for index, meaning in enumerate(self._meanings):
+            if meaning and meaning[0] in ('field', 'pose') and meaning[1] in _UNITS:
+                unit, known = units.get(index), _UNITS[meaning[1]]
+                if unit in known:
+                    self._scales[index] = known[unit]
+                elif unit and 'deadline' not in meaning[1] and meaning[1] != 'not_before':
+                    self.mistakes.append(
+                        f'the column {self._table.header.cells[index]!r} has the unit {unit!r}; '
+                        f'use one of {", ".join(known)}'
+                    )
+        return rows[1:]
+
+    def _without_total(self, rows: list[Row]) -> list[Row]:
+        def is_total(row: Row) -> bool:
+            return cells.is_total(next(filter(None, row.cells))) and self._lacks_work(row)
+
+        return [row for row in rows if not is_total(row)]
+
+    def _lacks_work(self, row: Row) -> bool:
+        """Whether a row names neither a skill nor a place."""
+        return all(
+            not text.strip('-[]()') or cells.is_total(text)
+            for meaning, text in zip(self._meanings, row.cells, strict=False)
+            if meaning and (meaning == ('field', 'kind') or meaning[0] == 'stop')
+        )
+
+    def _in_own_unit(self, index: int, text: str) -> str:
+        if index not in self._scales or not re.fullmatch(r'[-+]?[\d.,]+', plain_digits(text)):
+            return text
+        if text.count('.') > 1:  # A date.
+            return text
+        return Number(f'{self._table.number(text) * self._scales[index]:.15g}')
+
     def fields(self, row: Row) -> tuple[dict[str, Any], list[str]]:
         """A row's fields, and its mistakes."""
         fields: dict[str, Any] = {}
@@ -174,12 +250,14 @@ class Columns:
                 continue
             try:
                 self._check_formula(row, index, text)
+                cells.check_digits(text)
                 if group == 'field':
                     field, read = self._readers[name]
-                    fields[field] = read(text)
+                    fields[field] = read(self._in_own_unit(index, text))
                 else:
-                    value = self._value(group, name, text)
-                    if group == 'parameter' and name != 'parcel' and isinstance(value, str):
+                    value = self._value(group, name, self._in_own_unit(index, text))
+                    is_text = isinstance(text, Text) or _NAME.fullmatch(name)
+                    if group == 'parameter' and not is_text and isinstance(value, str):
                         value = self._among_numbers(row, index, value)
                     groups.setdefault(group, {})[name] = value
             except ValueError as error:
@@ -255,12 +333,7 @@ class Columns:
         if group == 'stop':
             return self._stops(text, is_one=name != 'stops')
         if group == 'parameter':
-            is_scientific = name != 'parcel' and _SCIENTIFIC.fullmatch(text)
-            return (
-                WrittenNumber(str(text), float(text.replace(',', '.')))
-                if is_scientific
-                else self._parameter(text)
-            )
+            return self._parameter(name, text)
         if (group, name) == ('pose', 'yaw') and re.search('deg|rad|°', text, re.IGNORECASE):
             return parse_angle(text.replace(',', '.'))[0]
         return self._table.number(text)
@@ -278,13 +351,17 @@ class Columns:
         words = re.sub(r'(?<=\d), +(?=[-\d])', ',', text).split()
         return [one for word in words for one in _names_or_pose(word.strip(',')) if one]
 
-    def _parameter(self, text: str) -> Any:
-        """A number or a truth value if it is written as one; `007` stays text."""
+    def _parameter(self, name: str, text: str) -> Any:
+        """A number or a truth value if it is written as one; `007` and names stay text."""
+        is_number = _NUMBER.fullmatch(plain := plain_digits(text))
+        if isinstance(text, Text) or _NAME.fullmatch(name):
+            value = float(plain.replace(',', '.')) if is_number else None
+            return str(text) if value is None else WrittenNumber(str(text), value, is_name=True)
         if text.lower() in ('true', 'false'):
             return text.lower() == 'true'
-        if not _NUMBER.fullmatch(plain := plain_digits(text)):
-            return str(text)
-        return int(plain) if plain.lstrip('-').isdigit() else self._table.number(text)
+        if _SCIENTIFIC.fullmatch(text):
+            return WrittenNumber(str(text), float(text.replace(',', '.')))
+        return WrittenNumber(str(text), self._table.number(text)) if is_number else str(text)
 
     def _deadline(self, text: str) -> LocalTime:
         start, end = self._time(text).at, self._table.time(self._with_unit(text), is_deadline=True)

@@ -9,7 +9,7 @@ such as `1,500` and `01/02/2027` are read in the format that the file's other ce
 refused if no other cell settles it.
 
 An `.xlsx` workbook needs exactly one visible sheet with a `kind` column. Formulas count by their
-saved results, and hidden rows are read too.
+saved results, and hidden rows are left out.
 """
 
 from __future__ import annotations
@@ -19,9 +19,9 @@ import json
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
-from itertools import islice
+from itertools import islice, product
 from pathlib import Path
 from typing import Any
 
@@ -42,6 +42,7 @@ SUFFIXES = ('.csv', '.tsv', '.txt', *JSON_LINES)
 EXCEL = ('.xlsx', '.xlsm')
 WORKBOOKS = (*EXCEL, '.xls', '.xlsb', '.ods', '.numbers')
 LONGEST_ID = 64
+MOST_FORMS = 16
 _TIMES = {
     'deadline': 'deadline_s',
     'soft_deadline': 'deadline_s',
@@ -61,6 +62,8 @@ class Order:
     work: TaskModel | MissionModel
     times: dict[str, When] = field(default_factory=dict)
     """Fields of `TaskSpec`: [s] from now, or a moment."""
+    earlier_forms: tuple[Order, ...] = field(default=(), compare=False)
+    """What a team may have stored for this row, if it was sent with release 0.7."""
 
     @property
     def stated_times(self) -> str:
@@ -131,10 +134,10 @@ def _table_lines(path: Path, table: Table, columns: Columns) -> Iterator[_Line]:
         return
     if columns.labelled:
         warn(f'{path.name}: these columns become labels: {", ".join(columns.labelled)}')
-    for row in table.rows:
+    for row in columns.rows:
         fields, mistakes = columns.fields(row)
         if 'kind' not in fields and not mistakes:
-            mistakes.append('kind: is empty; name a skill, or remove a row with a total or a note')
+            mistakes.append('kind: is empty; name a skill, or remove a row with a note')
         yield row.line, fields, mistakes
     if columns.doubts:
         warn(in_words(path, columns.doubts))
@@ -187,14 +190,36 @@ def _orders(lines: Iterable[_Line]) -> tuple[list[Order], list[tuple[int, str]]]
             flaws.append(f'id: has {len(given)} characters, but {LONGEST_ID} is the most')
         if not flaws:
             try:
-                key = given or _digest(fields, alike)
-                orders.append(_order(line, key, given, fields, first_lines))
+                first, *others = (
+                    _order(line, given or _digest(hashed, alike), given, sent, first_lines)
+                    for hashed, sent in _forms(fields)
+                )
+                orders.append(replace(first, earlier_forms=tuple(others)))
             except InvalidRequestError as error:
                 flaws.append(str(error))
         if given:
             first_lines.setdefault(given, line)
         mistakes += ((line, flaw) for flaw in flaws)
     return orders, mistakes
+
+
+def _forms(fields: dict[str, Any]) -> Iterator[tuple[dict[str, Any], dict[str, Any]]]:
+    """Yield a row's fields as they are hashed and as they are sent, and then its earlier forms.
+
+    Release 0.7 told `2` from `2.00`, and a list that was saved again no longer shows which it had.
+    """
+    given = fields.get('parameters')
+    parameters = given if isinstance(given, dict) else {}
+    numbers = {k: x for k, x in parameters.items() if isinstance(x, WrittenNumber)}
+    choices = [[(x.meaning, x.meaning), *x.earlier_forms] for x in numbers.values()]
+    as_written = tuple(x.as_written for x in numbers.values())
+    forms = {repr(one): one for one in (*islice(product(*choices), MOST_FORMS), as_written)}
+    for form in forms.values():
+        hashed, sent = (
+            {'parameters': parameters | {k: x[n] for k, x in zip(numbers, form, strict=True)}}
+            for n in (0, 1)
+        )
+        yield (fields | hashed, fields | sent) if numbers else (fields, dict(fields))
 
 
 def _digest(fields: dict[str, Any], alike: Counter[str]) -> str:
@@ -217,8 +242,6 @@ def _order(
             fields |= {'deadline_is_soft': True} if name == 'soft_deadline' else {}
     if given_id and isinstance(fields.get('labels', {}), dict):
         fields['labels'] = {'id': given_id, **fields.get('labels', {})}
-    if isinstance(parameters := fields.get('parameters'), dict):
-        parameters |= {k: x.number for k, x in parameters.items() if isinstance(x, WrittenNumber)}
     work = parse_work(fields)
     for name in times.keys() & work.times.keys():
         plain = name.removesuffix('_s')

@@ -55,14 +55,35 @@ class Sender:
 
     def check(self, advance: Callable[[], None]) -> None:
         """Learn which orders the team would refuse, and which it has already. Changes nothing."""
-        run = new_request_id()
+        run, outcome = new_request_id(), self.outcome
 
         def check(order: Order, spec: TaskSpec, is_whole: bool) -> Request:
             submit_id = self._id(order) if is_whole else ''
             return Check(f'{run}.{order.line}', spec, submit_id, order.stated_times)
 
-        self._ask(self._orders, check, advance)
-        self.outcome.known = set(self.outcome.tasks)
+        for wave in _waves(self._orders):
+            self._ask(wave, check, advance)
+            self._find_earlier_forms(wave)
+        outcome.known = set(outcome.tasks)
+
+    def _find_earlier_forms(self, wave: Sequence[Order]) -> None:
+        """Look for the tasks that release 0.7 has made of the rows that seem to be new."""
+        outcome, run, now = self.outcome, new_request_id(), self._team.now()
+        asked = []
+        for order in wave if not outcome.unanswered else ():
+            is_open = outcome.refused.get(order.key, _REUSED) == _REUSED
+            for form in order.earlier_forms if is_open and order.key not in outcome.tasks else ():
+                spec, is_whole = self._resolved(form.spec(now))
+                if is_whole:
+                    check = Check(f'{run}.{len(asked)}', spec, self._id(form), form.stated_times)
+                    asked.append((order.key, check))
+        answers = self._team.request_all([x for _, x in asked], lambda _: None, PATIENCE_S)
+        for (key, _), answer in zip(asked, answers, strict=True):
+            if answer is None:
+                outcome.unanswered.add(key)
+            elif answer.accepted and answer.task_id and key not in outcome.tasks:
+                outcome.tasks[key] = answer.task_id
+                outcome.refused.pop(key, None)
 
     def send(self, advance: Callable[[], None]) -> None:
         """Submit the orders that the team does not have yet."""

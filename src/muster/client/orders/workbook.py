@@ -21,12 +21,16 @@ from openpyxl.utils.cell import range_boundaries
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.table import MOST_TITLE_ROWS, Number, Row, Table
+from muster.runtime.files.text_file import warn
 
 MOST_UNPACKED_BYTES = 256_000_000
 LAST_ROW = 2**20
 """Of an Excel sheet."""
 _MERGED = re.compile(rb'mergeCell ref="([A-Z]{1,3}[0-9]{1,7}:[A-Z]{1,3}[0-9]{1,7})"')
 _ROW_END = re.compile(rb'</(?:\w+:)?row>')
+_ROW = re.compile(rb'<(?:\w+:)?row\b([^>]*)>')
+_HIDDEN = re.compile(rb'\bhidden=["\'](?:1|true)')
+_LINE = re.compile(rb'\br=["\'](\d+)')
 _VALUE = re.compile(rb'<(?:\w+:)?(?:v|is)>')
 
 
@@ -63,6 +67,7 @@ class _Workbook:
                     f'unpacks to more than {MOST_UNPACKED_BYTES // 10**6} MB; split it'
                 )
             sheets = (one for one in archive.namelist() if re.search(r'sheets/[^/]+xml$', one))
+            self._hidden: dict[str, set[int]] = {}
             self._merged = {name: self._survey(archive, name) for name in sheets}
         self._book = self._open(has_results=False)
 
@@ -78,13 +83,18 @@ class _Workbook:
         return Table(self._rows(found[0]) if found else (), is_header, self._most_rows)
 
     def _survey(self, archive: zipfile.ZipFile, name: str) -> list[str]:
-        """The merged ranges of a sheet, which openpyxl does not stream. Its rows are counted on
-        the way, because openpyxl loads the text of all cells before it gives the first row."""
-        rows, rest = 0, b''
+        """Return the merged ranges of a sheet and note its hidden rows, which openpyxl does not
+        stream. Its rows are counted on the way, because openpyxl loads the text of all cells
+        before it gives the first row."""
+        rows, rest, line, hidden = 0, b'', 0, self._hidden.setdefault(name, set())
         with archive.open(name) as file:
             while chunk := file.read(2**20):
                 *whole, rest = _ROW_END.split(rest + chunk)
                 rows += sum(_VALUE.search(one) is not None for one in whole)
+                for attributes in (x for one in whole for x in _ROW.findall(one)):
+                    line = int(stated[1]) if (stated := _LINE.search(attributes)) else line + 1
+                    if _HIDDEN.search(attributes):
+                        hidden.add(line)
                 if rows > self._most_rows + MOST_TITLE_ROWS:
                     raise ConfigurationError(f'has more than {self._most_rows:,} rows; split it')
         return [one.decode() for one in _MERGED.findall(rest)]
@@ -105,11 +115,15 @@ class _Workbook:
     def _rows(self, sheet: Any) -> Iterator[Row]:
         spans = self._vertical_spans(sheet)
         above: dict[int, tuple[int, str]] = {}
-        results = None
+        results, hidden, left_out = None, self._hidden.get(sheet._worksheet_path, set()), 0
         for line, cells in enumerate(islice(sheet.iter_rows(), LAST_ROW), start=1):
             if results is None and any(cell.data_type == 'f' for cell in cells):
                 results = self._open(has_results=True)[sheet.title].iter_rows(min_row=line)
             shown = cells if results is None else next(results)
+            is_hidden = line in hidden
+            left_out += is_hidden and any(cell.value is not None for cell in cells)
+            if is_hidden and line not in spans:
+                continue
             texts = [_text(one, cell) for one, cell in zip(shown, cells, strict=True)]
             for column, (last_line, text) in above.items():
                 if line <= last_line and any(texts):
@@ -119,8 +133,10 @@ class _Workbook:
                 above[column] = last_line, texts[column] if column < len(texts) else ''
             while texts and not texts[-1]:
                 texts.pop()
-            if texts:
+            if texts and not is_hidden:
                 yield Row(line, texts)
+        if left_out:
+            warn(f'sheet {sheet.title!r}: hidden rows are left out ({left_out})')
 
     def _vertical_spans(self, sheet: Any) -> dict[int, list[tuple[int, int]]]:
         """By their first line: the column index and last line of cells merged over rows."""

@@ -29,6 +29,7 @@ _ERROR = re.compile(
     r'|GETAL|DEEL/0)[!?]|#N/[ABD]|#NV|#GETTING_DATA|Err:\d{3}|#{4,}'
 )
 _FENCE = re.compile(r'(?:`{3,}|~{3,})\s*\w*')
+_QUOTED = re.compile(r'="((?:[^"]|"")*)"')
 _GROUPED = re.compile(r'[-+]?[1-9]\d{0,2}([.,])\d{3}')
 _GROUPS = re.compile(r"[-+]?[1-9]\d{0,2}([., '\u00a0\u202f])\d{3}(?:\1\d{3})*(?!\1)([.,]\d+)?")
 _DECIMAL = re.compile(r'[-+]?(?:\d+([.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?', re.IGNORECASE)
@@ -36,6 +37,12 @@ _DECIMAL = re.compile(r'[-+]?(?:\d+([.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?', re.IGNORE
 
 class Number(str):
     """A cell that a workbook stores as a number, so that its point marks decimals."""
+
+    __slots__ = ()
+
+
+class Text(str):
+    """A cell such as `="00123"`, which its writer has protected from being read as a number."""
 
     __slots__ = ()
 
@@ -220,4 +227,6 @@ def _rows(text: str, delimiter: str) -> Iterator[Row]:
 
 
 def _unescaped(cell: str) -> str:
+    if cell.startswith('="') and (quoted := _QUOTED.fullmatch(cell)):
+        return Text(quoted[1].replace('""', '"'))
     return cell[1:] if cell.startswith("'") and as_text(cell) != cell else cell
