@@ -25,7 +25,7 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team, read_team
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import file_error, read_yaml
-from muster.runtime.paths import user_path
+from muster.runtime.paths import path_beside
 from muster.simulation.vehicles.fleet import identity_of, traits_of
 from muster.sites.model_checks import model_mistakes
 from muster.vda5050.layout import Layout
@@ -128,7 +128,7 @@ def _with_pictures(world: World, world_file: Path) -> World:
     people = list(world.people)
     for number, person in enumerate(people):
         if person.picture:
-            path = world_file.parent / user_path(person.picture)
+            path = path_beside(world_file.parent, person.picture)
             try:
                 read_cutout(path)
             except ConfigurationError as error:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from muster.core.types import ConfigurationError
-from muster.runtime.paths import user_path
+from muster.runtime.paths import path_beside
 
 
 def find_function(
@@ -26,7 +26,7 @@ def find_function(
         )
     try:
         if place.endswith('.py'):
-            members = runpy.run_path(str(folder / user_path(place)))
+            members = runpy.run_path(str(path_beside(folder, place)))
         else:
             members = vars(importlib.import_module(place))
     except Exception as error:  # the user's code may raise anything

@@ -22,7 +22,7 @@ from muster.core.types import StationState
 from muster.runtime.files.call_entry import PARAMETER, references
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
-from muster.runtime.paths import user_path
+from muster.runtime.paths import path_beside
 
 REFERENCES = ('$number', '$task', '$step')
 STATES: tuple[StationState, ...] = ('ready', 'empty', 'full', 'faulty')
@@ -307,7 +307,7 @@ class EquipmentFile(Strict):
 
 def equipment_path(team: Team, team_file: Path) -> Path:
     """Find the equipment file of a team, or raise ConfigurationError."""
-    path = team_file.parent / user_path(team.equipment)
+    path = path_beside(team_file.parent, team.equipment)
     if not path.is_file():
         problem = f'there is no file {path}' if team.equipment else 'is not given'
         raise file_error(team_file, [f'equipment: {problem}; give its path from the team file'])

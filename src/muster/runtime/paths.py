@@ -26,3 +26,9 @@ def user_path(given: str | os.PathLike[str]) -> Path:
     expanded = Path(os.path.expanduser(os.path.expandvars(first) or first), *rest)  # noqa: PTH111
     is_misplaced = os.path.isfile(literal) and not os.path.lexists(expanded)  # noqa: PTH113
     return literal if is_misplaced else expanded
+
+
+def path_beside(folder: Path, name: str) -> Path:
+    """Return the path that a file in `folder` means by `name`, which Windows may have written."""
+    literal = folder / user_path(name)
+    return literal if os.path.lexists(literal) else folder / user_path(name.replace('\\', '/'))

@@ -21,7 +21,7 @@ from muster.runtime.access.key_file import write_keys
 from muster.runtime.access.signers import Role, Signer, write_signers
 from muster.runtime.access.signing_key import SigningKey, create_key, own_key, own_key_path
 from muster.runtime.files.team_file import Team
-from muster.runtime.paths import user_path
+from muster.runtime.paths import path_beside
 
 LINK = 'equipment'
 """The operator name of equipment links."""
@@ -29,7 +29,7 @@ LINK = 'equipment'
 
 def path_of(name: str, team_file: Path) -> Path:
     """Return the file that `keys` or `operators` names."""
-    return team_file.parent / user_path(name)
+    return path_beside(team_file.parent, name)
 
 
 def link_key_path(team: Team, team_file: Path) -> Path | None:

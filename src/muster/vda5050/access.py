@@ -12,7 +12,7 @@ from pathlib import Path
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.vehicles.broker import PASSWORD_VARIABLE, USERNAME_VARIABLE, BrokerEntry
-from muster.runtime.paths import user_path
+from muster.runtime.paths import path_beside
 
 MOST_BYTES = 65535
 """That MQTT allows for a user name or a password."""
@@ -69,7 +69,7 @@ def _secret(folder: Path, key: str, name: str, variable: str) -> str:
 
 
 def _file(folder: Path, key: str, name: str) -> Path:
-    path = folder / user_path(name)
+    path = path_beside(folder, name)
     if not os.path.isfile(path):  # noqa: PTH113 (that of Path raises for long names)
         raise ConfigurationError(
             f'vda5050.broker.{key} names no file; give its path, relative to {folder}'

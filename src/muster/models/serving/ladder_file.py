@@ -22,6 +22,7 @@ from muster.models.vision.pipeline import PipelineSettings
 from muster.models.vision.settings import SIZE, CameraSource, DecoderEntry, PreprocessEntry
 from muster.runtime.files.share import find_config, is_file
 from muster.runtime.files.yaml_file import Strict, read_yaml
+from muster.runtime.paths import path_beside
 
 GR00T = 'gr00t://'
 ENGINE_BUILD_S = 1800.0
@@ -313,7 +314,7 @@ def locate(ladder_file: Path, rung: RungEntry | None, field: str, place: str) ->
         return Path(place)  # it has no file
     package, colon, inside = place.partition(':')
     if not colon:
-        found = ladder_file.parent / place
+        found = path_beside(ladder_file.parent, place)
     else:
         try:
             spec = find_spec(package)

@@ -15,6 +15,7 @@ from pydantic import ConfigDict, Field, NonNegativeFloat, model_validator
 
 from muster.runtime.files.share import find_config
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
+from muster.runtime.paths import path_beside
 
 MAX_COMMAND = (1.0, 0.6, 1.0)
 
@@ -202,7 +203,7 @@ def _located(entry: TermEntry, number: int, gait_file: Path) -> TermEntry:
     place, _, function = (entry.function or '').rpartition(':')
     if not place.endswith('.py'):
         return entry
-    file = gait_file.absolute().parent / place
+    file = path_beside(gait_file.absolute().parent, place)
     if not os.path.isfile(file):  # noqa: PTH113 (pathlib raises for a name that is too long)
         mistake = f'{file} does not exist; give its path from the folder of the gait file'
         raise file_error(gait_file, [f'observations[{number}].function: {mistake}'])

@@ -12,7 +12,7 @@ from pathlib import Path
 from muster.core.types import ConfigurationError
 from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.yaml_document import parse_yaml
-from muster.runtime.paths import user_path
+from muster.runtime.paths import path_beside, user_path
 
 
 def share_folder() -> Path:
@@ -60,7 +60,7 @@ def find_config(name: str, kind: str, beside: Path | None = None) -> Path:
     """
     candidates = [user_path(name)]
     if beside is not None:
-        candidates.insert(0, beside / name)
+        candidates.insert(0, path_beside(beside, name))
     shipped = share_folder() / 'config' / kind
     if not name.endswith('.yaml') and os.sep not in name:
         # A team file often has the name of its world.

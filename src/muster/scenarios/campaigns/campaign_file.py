@@ -26,7 +26,7 @@ from muster.runtime.files.world_file import EVACUATION, WAYPOINT, read_world
 from muster.runtime.files.yaml_document import parse_yaml
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Notes, typed
-from muster.runtime.paths import user_path
+from muster.runtime.paths import path_beside
 from muster.scenarios.campaigns.arrivals import Spelling, read_arrivals
 from muster.scenarios.campaigns.learned import Learned, read_learned
 from muster.sites import load_site
@@ -413,7 +413,7 @@ def read_campaign(path: Path, search: bool | None = None) -> Plan:
         read, world = read_team(team_file)
         # As written: a dump of the model would fix the values that depend on others.
         team = typed(parse_yaml(_text(team_file)).value, Team, Notes())
-        if is_file(own := team_file.parent / read.health):
+        if is_file(own := path_beside(team_file.parent, read.health)):
             health = _text(own)
     if campaign.site:
         world = load_site(find_config(campaign.site, 'worlds', beside=path.parent)).world
@@ -422,7 +422,7 @@ def read_campaign(path: Path, search: bool | None = None) -> Plan:
             team = team | {'robots': unplaced}
     orders = campaign.workload.orders
     spelling = Spelling(team.get('skills') or (), world)
-    file = path.parent / user_path(orders)
+    file = path_beside(path.parent, orders)
     arrivals = read_arrivals(file, spelling, world.level_of('')) if orders else ()
     rates = tuple(
         x.model_copy(update=spelling.rate(x.kind, x.places)) for x in campaign.workload.rates
@@ -435,7 +435,7 @@ def read_campaign(path: Path, search: bool | None = None) -> Plan:
     expected = sum(one.per_hour for one in campaign.workload.rates) * campaign.duration_s / 3600
     if expected > MAX_ITEMS['tasks']:
         raise file_error(path, [f'workload.rates: make {expected:.0f} tasks a run; lower them'])
-    file = path.parent / user_path(campaign.learned)
+    file = path_beside(path.parent, campaign.learned)
     learned = read_learned(file, campaign.axes) if campaign.learned else None
     return Plan(campaign, world_text(world), team, health, arrivals, learned=learned)
 

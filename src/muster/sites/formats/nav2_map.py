@@ -26,6 +26,7 @@ from muster.runtime.files.occupancy import (
     encode_map,
 )
 from muster.runtime.files.site_entries import Area, OccupancyMap, Wall
+from muster.runtime.paths import path_beside
 from muster.sites.assembly import empty_world
 from muster.sites.derivation import derive_roadmap
 from muster.sites.document import Element
@@ -75,7 +76,7 @@ def read_map(
 
 def image_of(document: Element, path: Path) -> Path:
     """The image that a map file names."""
-    return path.parent / document['image'].text()
+    return path_beside(path.parent, document['image'].text())
 
 
 class MapImage(NamedTuple):

@@ -12,7 +12,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.paths import user_path
+from muster.runtime.paths import path_beside
 
 IN_PYTHON_PACKAGE = re.compile(r'([A-Za-z_]\w*):(?!//)(.+)')
 
@@ -29,7 +29,7 @@ class Asset:
         """From `package:path`, or from a path that is relative to a folder."""
         if match := IN_PYTHON_PACKAGE.fullmatch(name):
             return cls(*match.groups())
-        return cls('', str(folder / user_path(name)))
+        return cls('', str(path_beside(folder, name)))
 
     def locate(self) -> Path:
         """Its path on this machine. Raises ConfigurationError if it is not there."""

@@ -13,6 +13,7 @@ from pydantic import ConfigDict, Field, model_validator
 from muster.runtime.files.robots.urdf import Urdf
 from muster.runtime.files.share import find_config
 from muster.runtime.files.yaml_file import Strict, read_yaml
+from muster.runtime.paths import path_beside
 
 Metres = Annotated[float, Field(ge=-3, le=3)]
 Length = Annotated[float, Field(gt=0, le=3)]
@@ -124,7 +125,7 @@ class ModelFile(_Finite):
 
     def description(self, folder: Path) -> Urdf:
         """Given the folder of this file."""
-        packages = tuple((name, folder / path) for name, path in self.packages.items())
+        packages = tuple((name, path_beside(folder, path)) for name, path in self.packages.items())
         return Urdf(self.urdf, folder, packages, tuple(self.xacro_args.items()))
 
     @model_validator(mode='after')
