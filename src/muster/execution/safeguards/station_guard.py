@@ -122,7 +122,8 @@ class StationGuard:
         if spec.kind in MOVERS:
             places, known = self._tracker.places, self._access.containers.items()
             self.lying.containers = {
-                name: at and (places.get(at.place) if at.place else at.pose) for name, at in known
+                name: None if at is None else places.get(at.place) if at.place else at.pose
+                for name, at in known
             }
         stops = [stop.place for stop in spec.stops if spec.kind in MOVERS]
         self._admitted = {*stops, *self._access.admitted}
