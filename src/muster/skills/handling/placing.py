@@ -56,14 +56,14 @@ class Placing:
 
     def turn(self, body: BodyView) -> Twist2D | None:
         """Return the command for a robot on its spot, or None once its hands may open."""
-        if math.hypot(body.velocity.vx, body.velocity.vy) > AT_REST_M_S:
-            return Twist2D()
 
         def worth_m(hands: Pose2D) -> float:
             turn = abs(wrapped(hands.yaw - body.pose.yaw))
             return self._margin_m(hands, body.keep_clear) - TURN_M * turn
 
-        return facing(body.pose.yaw, max(_around(body.pose, HANDS_M), key=worth_m).yaw)
+        command = facing(body.pose.yaw, max(_around(body.pose, HANDS_M), key=worth_m).yaw)
+        is_sliding = math.hypot(body.velocity.vx, body.velocity.vy) > AT_REST_M_S
+        return command or (Twist2D() if is_sliding else None)
 
     def _margin_m(self, at: Pose2D, loads: Collection[Pose2D]) -> float:
         """Return by how much a load may miss a point, and still lie clear and at the stop."""
