@@ -83,6 +83,8 @@ class Shop(VirtualTeam, Judge):
         self.pressed_twice: list[str] = []
         self._pressed: set[tuple[str, str]] = set()
         """Each machine with a load that a mission has had it work on."""
+        self._ordered_again: set[tuple[str, str]] = set()
+        """The same for which an order has named a load that another mission had taken."""
         self.refusals: list[str] = []
         self.unsent = 0
         """Orders that no leader has answered yet."""
@@ -127,6 +129,9 @@ class Shop(VirtualTeam, Judge):
     def order(self, steps: Steps, request_id: str) -> None:
         """Submit a job, again until a leader has answered."""
         client, first = self.crew.client, steps[0]
+        part = first.get('parameters', {}).get('parcel', '')
+        if (row := self.simulation.ledger.loads.rows.get(part)) is not None and row.task_id:
+            self._ordered_again.update((x['station'], part) for x in steps if 'station' in x)
 
         async def submit(_: str) -> None:
             options = {'parameters': first.get('parameters', {}), 'request_id': request_id}
@@ -199,9 +204,10 @@ class Shop(VirtualTeam, Judge):
         steps = self.simulation.ledger.tasks[command.task_id].spec.steps
         if command.name == 'cycle' and any(one.kind == 'drop' for one in steps):
             parts = {(name, one) for one in self.lying_in(name)}
-            self.pressed_twice += (
-                f'{name} has worked on {x} again' for _, x in parts & self._pressed
-            )
+            again = parts & self._pressed
+            unasked = again - self._ordered_again
+            self.pressed_twice += (f'{name} has worked on {x} again' for _, x in unasked)
+            self._ordered_again -= again
             self._pressed |= parts
 
     def _take_from_robots_at(self, place: str) -> None:

@@ -77,6 +77,7 @@ ONCE_FAILED_WITH_ORDERS = {
     7004: 'a robot was taken while the team lost its leader',
     20001: 'the operator forgot a robot that was taken just before the team lost its leader',
     20030: 'a robot that had stepped aside from a box slid on, and missed its stop',
+    20179: 'the checker blamed the team for a cycle that a second order had asked for',
 }
 
 
