@@ -27,6 +27,8 @@ RINGS_M = (0.0, 0.3, 0.6, 0.75, (CLEAR_M + LIES_AT_M) / 2)
 """[m] from the stop at which spots are tried. The last is clear of a load on the stop itself."""
 AMPLE_M = 0.2
 """[m] of margin beyond which no spot is better than another."""
+LONG_ARMS_M = 0.55
+"""[m] ahead of it at which a body with long arms sets a load down."""
 TURN_M = 0.02
 """[m] of margin that a turn by one radian must gain."""
 AT_REST_M_S = 0.05
@@ -57,11 +59,13 @@ class Placing:
     def turn(self, body: BodyView) -> Twist2D | None:
         """Return the command for a robot on its spot, or None once its hands may open."""
 
-        def worth_m(hands: Pose2D) -> float:
-            turn = abs(wrapped(hands.yaw - body.pose.yaw))
-            return self._margin_m(hands, body.keep_clear) - TURN_M * turn
+        def worth_m(hands: tuple[Pose2D, Pose2D]) -> float:
+            near_m, far_m = (self._margin_m(at, body.keep_clear) for at in hands)
+            turn = abs(wrapped(hands[0].yaw - body.pose.yaw))
+            return min(near_m, far_m + AMPLE_M / 2) - TURN_M * turn
 
-        command = facing(body.pose.yaw, max(_around(body.pose, HANDS_M), key=worth_m).yaw)
+        options = zip(_around(body.pose, HANDS_M), _around(body.pose, LONG_ARMS_M), strict=True)
+        command = facing(body.pose.yaw, max(options, key=worth_m)[0].yaw)
         is_sliding = math.hypot(body.velocity.vx, body.velocity.vy) > AT_REST_M_S
         return command or (Twist2D() if is_sliding else None)
 
