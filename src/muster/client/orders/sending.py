@@ -69,7 +69,7 @@ class Sender:
     def _find_earlier_forms(self, wave: Sequence[Order]) -> None:
         """Look for the tasks that release 0.7 has made of the rows that seem to be new."""
         outcome, run, now = self.outcome, new_request_id(), self._team.now()
-        asked = []
+        asked: list[tuple[str, Check]] = []
         for order in wave if not outcome.unanswered else ():
             is_open = outcome.refused.get(order.key, _REUSED) == _REUSED
             for form in order.earlier_forms if is_open and order.key not in outcome.tasks else ():
