@@ -106,14 +106,9 @@ def test_a_hand_over_spans_squads_although_a_humanoid_dies(moment: str) -> None:
     assert yard.bites['crashes'] == 1
 
 
-TAKES_THE_NEARER = pytest.mark.xfail(
-    raises=AssertionError, strict=True, reason='`pick` takes a parcel beside its own, unnoticed'
-)
-
-
 @pytest.mark.soak
 @pytest.mark.parametrize('homes', [('nw',), ('nw', 'ne')])
-@pytest.mark.parametrize('at', [pytest.param(5.0, marks=TAKES_THE_NEARER), 6.0])
+@pytest.mark.parametrize('at', [5.0, 6.0])
 def test_two_hand_overs_take_turns_with_three_levels(homes: tuple[str, ...], at: float) -> None:
     yard = HandOverYard(
         vehicles={f'cart_{home}': {'home': home} for home in homes},
