@@ -313,6 +313,12 @@ def test_a_body_leaves_room_for_somebody_who_may_swerve_into_its_path(side):
     assert contact_speed(walk, [standing], 0.2, FloorConfig()) == 0.6
 
 
+@pytest.mark.parametrize(('at', 'speed'), [(-0.22 + 0.22j, CREEP_SPEED), (-0.8, 0.6)])
+def test_a_body_only_creeps_away_from_somebody_who_touches_it(at, speed):
+    standing, walk = [Track(at, 0j, at, 0.0)], Walk(0j, 0.0, 1 + 0j, 0.6)
+    assert contact_speed(walk, standing, 0.25, FloorConfig()) == speed
+
+
 def test_a_body_leaves_more_room_for_somebody_who_steps_to_and_fro():
     def speed(sway_m):
         people = PeopleTracks(1.6)

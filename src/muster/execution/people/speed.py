@@ -33,7 +33,8 @@ CROSSES = 0.3
 
 def contact_speed(walk: Walk, tracks: Sequence[Track], age_s: float, body: FloorConfig) -> float:
     """Return the highest speed from which a body stops short of everybody, whether they walk on
-    or stand still. So it lets somebody who crosses go first."""
+    or stand still. So it lets somebody who crosses go first. It only creeps away from somebody
+    who may be touching it, because their first step can put them in its way."""
     near_m = body.radius_m + body.pose_error_m + PERSON_RADIUS_M + CLEARANCE_M
     ways = [
         (
@@ -44,7 +45,9 @@ def contact_speed(walk: Walk, tracks: Sequence[Track], age_s: float, body: Floor
         for one in tracks
         for velocity in {0j, one.velocity}
     ]
-    for speed in (share * walk.speed for share in SHARES):
+    is_touched = any(abs(one.at - walk.at) < near_m - CLEARANCE_M for one in tracks)
+    most = CREEP_SPEED if is_touched else math.inf
+    for speed in (min(share * walk.speed, most) for share in SHARES):
         stop_s = body.reaction_s + max(speed, walk.present) / body.deceleration
         if not any(_meets(*way, speed, stop_s, body) for way in ways):
             return speed
