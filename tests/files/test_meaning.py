@@ -110,11 +110,11 @@ def test_a_parameter_in_a_spreadsheets_scientific_format_is_a_number(tmp_path, c
     assert repr(order.work.parameters['limit']) == repr(value)
 
 
-def test_such_a_row_keeps_the_request_id_of_release_0_6_and_a_load_its_name(tmp_path):
-    text = 'kind,place,priority,parameter.limit,parameter.parcel\ngo_to,a,2.0E+02,2.5E+00,4E+12\n'
+def test_such_a_row_is_known_by_its_id_of_release_0_7_and_a_load_keeps_its_name(tmp_path):
+    text = 'kind,place,priority,parameter.limit,parameter.parcel\ngo_to,a,2.0E+02,2.5E+00,4E+03\n'
     (order,) = orders(tmp_path, text)
-    assert (order.work.priority, order.work.parameters) == (200, {'limit': 2.5, 'parcel': '4E+12'})
-    assert order.key == '0a7e01dbb3bbea8aafe2.1'
+    assert (order.work.priority, order.work.parameters) == (200, {'limit': 2.5, 'parcel': '4E+03'})
+    assert [one.key for one in order.earlier_forms] == ['42b1efeca0cd4c83b1be.1']
 
 
 @pytest.mark.parametrize('error', ['#DIV/0!', '#N/A', '#WERT!', '#¿NOMBRE?', 'Err:502', '#####'])
