@@ -16,10 +16,10 @@ def take(team):
     team.run(3)
 
 
-def drive_back(team):
+def drive_back(team, speed=-0.3):
     before, ticket = team.pose('r1'), ''
     for _ in range(60):
-        ticket = team.client.drive('r1', -0.3, 0.0, 0.0, ticket=ticket).ticket
+        ticket = team.client.drive('r1', speed, 0.0, 0.0, ticket=ticket).ticket
         team.run(0.1)
     team.run(2)
     assert separation(before, team.pose('r1')) > 0.8
@@ -77,7 +77,7 @@ def test_a_machine_ends_its_cycle_without_the_robot(tmp_path, squads, may_stay):
         number = command_in(team, 'pending')
         team.client.report_command('press', number, 'sent')
         take(team)
-        drive_back(team)
+        drive_back(team, -0.3 if may_stay else 0.3)  # Having walked out, it faces away.
         team.client.report_command('press', number, 'done')
         give_back(team)
         team.finish(order)
