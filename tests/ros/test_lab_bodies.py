@@ -259,8 +259,9 @@ def test_large_clouds_are_taken_reliably_and_a_best_effort_driver_is_heard_too(w
     fit_at(wire, 0, 0)
     assert wire.stays(lambda: wire.status['r1'].is_fit, 3)
     other = wire.node.create_publisher(PointCloud2, '/r1/points', qos.SENSORS)
-    wire.until(lambda: offered() == {'BEST_EFFORT'}, 'subscriptions that match both')
-    assert other.get_subscription_count()
+    wire.until(lambda: offered() == {'RELIABLE', 'BEST_EFFORT'}, 'a subscription for each')
+    wire.until(other.get_subscription_count, 'a match with the best-effort driver')
+    assert wire.stays(lambda: wire.status['r1'].is_fit, 3), 'the large clouds still arrive'
 
 
 @pytest.mark.parametrize('gives_pose', [True, False])
