@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import gc
 import json
 import signal
 import sys
@@ -12,6 +13,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
+import psutil
 import pytest
 from click.testing import CliRunner
 from tests.waiting import wait_until
@@ -74,6 +76,21 @@ def test_it_reconnects_and_no_command_outlasts_its_connection(broker, connect):
     broker.start()
     assert echoes(link, b'second') == [b'second']
     assert link.take().connection > first
+
+
+def test_a_closed_link_leaves_no_socket_to_the_garbage_collector(connect):
+    def sockets():
+        return {(one.laddr, one.raddr) for one in psutil.Process().net_connections('tcp')}
+
+    before = sockets()
+    gc.disable()
+    try:
+        link = connect()
+        assert echoes(link, b'first') == [b'first']
+        link.close()
+        wait_until(lambda: sockets() <= before, 'all sockets to be closed')
+    finally:
+        gc.enable()
 
 
 def test_a_flood_is_bounded_and_displaces_no_other_topic(connect):

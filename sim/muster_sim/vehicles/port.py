@@ -17,6 +17,7 @@ from muster.core.types import Pose2D
 from muster.runtime.processes.mosquitto import LOOPBACK
 from muster.simulation.vehicles.vehicle import TOUCHED, ModelledVehicle
 from muster.simulation.vehicles.wire import Wire
+from muster.vda5050.link import close_sockets
 from muster_sim.process.physics_messages import Drive
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
@@ -50,6 +51,7 @@ class VehiclePort:
         """Leave the broker."""
         self._client.disconnect()
         self._client.loop_stop()
+        close_sockets(self._client)
 
     def publish(self, state: Snapshot) -> None:
         """Take commands, report what has happened, and steer the body."""

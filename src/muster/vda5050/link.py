@@ -95,6 +95,8 @@ class BrokerLink:
         self._unconfirmed: list[str] = []
         self._arrivals = itertools.count()
         self._lock = threading.Lock()
+        self._publishing = threading.Lock()
+        """Keeps a client's sockets open while `publish` uses them."""
         self._client: Client | None = None
         """Set while it is connected and subscribed."""
         self._connections = 0
@@ -125,7 +127,8 @@ class BrokerLink:
             unsent.popleft()
         if client is None or len(unsent) >= MOST_UNSENT:
             return False
-        unsent.append(client.publish(message.topic, message.payload))
+        with self._publishing:
+            unsent.append(client.publish(message.topic, message.payload))
         return not unsent[-1].rc
 
     def _run(self) -> None:
@@ -178,8 +181,8 @@ class BrokerLink:
         client.disconnect()
         if reader is not None:
             reader.join()
-        if (opened := client.socket()) is not None:
-            opened.close()
+        with self._publishing:
+            close_sockets(client)
 
     def _end(self, trouble: str) -> None:
         with self._lock:
@@ -221,6 +224,15 @@ class BrokerLink:
         with self._lock:
             if taken.topic in self._inbox:
                 self._inbox[taken.topic].append((next(self._arrivals), taken))
+
+
+def close_sockets(client: Client) -> None:
+    """Close every socket of a client whose thread has ended.
+
+    paho has no public call for the pair that wakes its thread, and leaves it to the garbage
+    collector, so each lost connection would keep two descriptors open.
+    """
+    client._reset_sockets()
 
 
 def _sets_of_filters(topics: Collection[str]) -> list[list[str]]:
