@@ -16,12 +16,15 @@ from tests.durations import TIMED_MARKS, seconds_of
 
 TURNS = 6
 """No group has more cases, apart from further seeds of one test."""
-SHORTEST_S = 1.0
+SHORTEST_S = 0.5
 """No shorter test rotates, apart from further seeds."""
+STORED_SHIFTS = 'simulation/test_shifts.py::test_a_shift_that_once_failed_now_passes'
+LONG_SHIFT_S = 5.0
+"""A stored shift that takes this long rotates. Shrink it to have it run in every turn."""
 
 EVERY_TURN = (
     # Faults that have happened once.
-    'simulation/test_shifts.py::test_a_shift_that_once_failed_now_passes',
+    STORED_SHIFTS,
     'releases/',
     # What a new user tries first.
     'cli/test_rehearse.py::test_scenarios_that_ship_end_well',
@@ -33,6 +36,7 @@ EVERY_TURN = (
     'execution/',
     'formats/',
     'inputs/test_blind_gaps.py',
+    'jobs/test_interrupted_jobs.py',
     'jobs/test_stations.py',
     'jobs/test_step_rules.py',
     'radio/',
@@ -124,6 +128,8 @@ def family_of(item):
         return listed
     if sweep:
         return name.partition('[')[0]
+    if name.startswith(STORED_SHIFTS) and seconds_of(name) >= LONG_SHIFT_S:
+        return STORED_SHIFTS
     if is_team or name.startswith(EVERY_TURN):
         return ''
     is_timed = any(mark.name in TIMED_MARKS for mark in item.iter_markers())

@@ -29,6 +29,7 @@ BACKGROUND = (
     'fuzzing/',
     'installation/test_first_run',
     'invariants/',
+    'jobs/',
     'open_rmf/',
     'radio/',
     'dispatch/',

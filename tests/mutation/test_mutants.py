@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from tests.durations import seconds_of
-from tests.rotation import EVERY_TURN, SHORTEST_S
+from tests.rotation import EVERY_TURN, LONG_SHIFT_S, SHORTEST_S, STORED_SHIFTS
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = ROOT / 'docs' / 'reference' / 'mutants.md'
@@ -41,6 +41,7 @@ def test_no_test_that_catches_a_mutant_takes_turns() -> None:
     long = [one for one in names if seconds_of(one) >= SHORTEST_S]
     assert long
     assert [one for one in long if not one.startswith(EVERY_TURN)] == []
+    assert all(seconds_of(one) < LONG_SHIFT_S for one in long if one.startswith(STORED_SHIFTS))
 
 
 def test_writing_one_row_keeps_the_rest_of_the_page(tmp_path: Path) -> None:
