@@ -122,3 +122,59 @@ def test_a_part_that_is_given_up_is_carried_clear_of_a_known_box(tmp_path, sees)
         order.cancel()
         team.run_until(lambda: not team.locate_load('gear').carrier, 60)
         assert inside(team) == {'pin': 'box_1'}
+
+
+def test_a_part_that_is_given_up_in_a_station_is_carried_clear_of_any_load(tmp_path):
+    stations = {'gauge': {'capacity': 3, 'count': 1}}
+    with shop(tmp_path, {'box_2': 'gauge'}, stations=stations) as team:
+        order = team.client.submit_mission(PLAIN)
+        team.run_until(lambda: team.locate_load('gear').pose.y > Y - 0.6, 120)
+        order.cancel()
+        assert_lies_clear(team)
+
+
+def test_an_empty_box_is_known_once_an_order_has_named_it(tmp_path):
+    stations = {'gauge': {'capacity': 3, 'count': 1}}
+    with shop(tmp_path, {'box_1': 'gauge'}, stations=stations) as team:
+        team.client.submit_mission(FILL).cancel()
+        assert team.client.submit_mission(PLAIN).wait(120).state is TaskState.DONE
+        assert_lies_clear(team)
+
+
+def test_a_part_goes_into_neither_of_two_boxes_on_one_spot(tmp_path):
+    with filled_box(tmp_path) as team:
+        team.add_load('box_2', 'gauge')
+        steps = FILL[0], step('drop', 'gauge', into='box_2')
+        task = team.client.submit_mission(steps, retries=0).wait(120)
+        assert task.state is TaskState.FAILED and 'box_1' in task.detail
+        assert_lies_clear(team)
+
+
+def test_a_robot_without_objects_fills_no_box_where_another_is_listed(tmp_path):
+    with filled_box(tmp_path, sees=False) as team:
+        steps = step('pick', 'conveyor', parameters=GEAR), step('drop', 'gauge', into='box_2')
+        task = team.client.submit_mission(steps, retries=0).wait(120)
+        assert task.state is TaskState.FAILED and 'box_1' in task.detail
+        assert_lies_clear(team)
+
+
+def test_a_robot_without_objects_fills_a_box_only_where_it_is_listed(tmp_path):
+    with filled_box(tmp_path, sees=False) as team:
+        steps = step('pick', 'conveyor', parameters=GEAR), step('drop', 'press', into='box_1')
+        task = team.client.submit_mission(steps, retries=0).wait(120)
+        assert task.state is TaskState.FAILED and 'box_1' in task.detail
+        assert_lies_clear(team)
+        team.move_load('box_1', 'press')
+        team.move_load('gear', 'conveyor')
+        team.client.find_load('box_1', 'press')
+        assert team.client.submit_mission(steps).wait(120).state is TaskState.DONE
+        assert inside(team) == {'pin': 'box_1', 'gear': 'box_1'}
+
+
+def test_a_robot_without_objects_fills_a_box_that_it_has_brought(tmp_path):
+    with shop(tmp_path, {'box_1': 'bin'}, sees=False, squads='ab') as team:
+        fetch = step('pick', 'bin', name='crate'), step('drop', 'gauge')
+        steps = *fetch, FILL[0], step('drop', 'gauge', into='crate')
+        task = team.client.submit_mission(steps).wait(200)
+        assert (task.state, task.failures) == (TaskState.DONE, 0)
+        assert inside(team) == {'gear': 'box_1'}

@@ -103,7 +103,8 @@ class Feature(enum.IntFlag):
     """`RobotOrders.control`, the record of a revival, hand-overs of earlier attempts, and the
     misses of an ended task."""
     REACH = enum.auto()
-    """`StationConfig.reach`, `SetFloor.in_reach`, `Step.may_stay` and `Access.containers`."""
+    """`StationConfig.reach`, `SetFloor.in_reach`, `Step.may_stay`, `Access.containers` and
+    `LedgerState.containers`."""
 
 
 _ALL = sum(Feature)

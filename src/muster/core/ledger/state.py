@@ -25,7 +25,7 @@ from muster.core.ledger.commands import Command, RecoverTeam
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.table import JobRecord as JobRecord
 from muster.core.ledger.jobs.table import JobTable
-from muster.core.ledger.loads.table import LoadRow, LoadTable
+from muster.core.ledger.loads.table import REMEMBERED_CONTAINERS, LoadRow, LoadTable
 from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.section import Section
 from muster.core.ledger.task import LIFE, Task, with_cargo
@@ -270,6 +270,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     loads: tuple[LoadRow, ...] | msgspec.UnsetType = msgspec.UNSET
     overtakers: dict[str, tuple[int, ...]] | msgspec.UnsetType = msgspec.UNSET
     renewals: dict[RequestId, int] | msgspec.UnsetType = msgspec.UNSET
+    containers: tuple[str, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -360,6 +361,8 @@ class LedgerState:
         self.needs_job_review = False
         self.loads = LoadTable()
         """Read it through `loads.history.table_of`, which also serves earlier releases."""
+        self.containers: tuple[str, ...] = ()
+        """The loads that missions have named with `into`, most recent first."""
         self.rollouts = Rollouts()
         self.learned = TeamModel()
         self.demand = History()
@@ -674,7 +677,16 @@ class LedgerState:
         task_id, spec = task_name(self.tasks_made + 1), self.with_defaults(spec)
         task = Task(id=task_id, request_id=request_id, spec=from_step(spec, 0), submitted_at=at)
         self.enter(task)
+        for step in spec.steps:
+            if step.into and all(one.name != step.into for one in spec.steps):
+                self.note_container(step.into)
         return task
+
+    def note_container(self, name: str) -> None:
+        """Remember that a load is a container, also for when it is empty and no task needs it."""
+        if self.all_have(Feature.REACH):
+            others = (one for one in self.containers if one != name)
+            self.containers = (name, *others)[:REMEMBERED_CONTAINERS]
 
     def note_stated(self, task_id: TaskId, stated: Mapping[str, Stated]) -> None:
         """Replace the record of how the times of an open task were given."""

@@ -67,7 +67,7 @@ class LyingLoads:
 
     def in_sight(self, view: BodyView) -> dict[str, Pose2D]:
         """Return the loads that the robot sees or knows of, and does not carry."""
-        told = {name: at for name, at in self.containers.items() if at is not None}
+        told = {k: on_level(at, view.pose) for k, at in self.containers.items() if at is not None}
         return {
             name: at
             for name, at in (loads_in_sight(view) if view.recognises_loads else told).items()
@@ -79,6 +79,12 @@ class LyingLoads:
         if not self.containers or self.holds_container(view):
             return {}
         return {name: at for name, at in self.in_sight(view).items() if name in self.containers}
+
+    def rivals(self, box: str, view: BodyView) -> dict[str, Pose2D]:
+        """Return `rivals_of` a container in sight, and the known containers stacked with it."""
+        loads, known = self.in_sight(view), self.containers_for(view)
+        apart = {k: at for k, at in known.items() if k != box and self.containers[k] is not None}
+        return rivals_of(box, loads) | apart
 
     def holds_container(self, view: BodyView) -> bool:
         """Return whether the hands hold only containers, which may be stacked."""
@@ -98,6 +104,11 @@ def receives(box: Pose2D, rivals: Collection[Pose2D], at: Pose2D) -> bool:
     metres = separation(box, at)
     is_nearest = all(separation(one, at) >= metres + SURELY_NEARER_M for one in rivals)
     return metres <= INTO_M and is_nearest
+
+
+def on_level(at: Pose2D, here: Pose2D) -> Pose2D:
+    """A stop that is given by coordinates may name no level."""
+    return at if at.level else Pose2D(at.x, at.y, at.yaw, here.level)
 
 
 def _goes_with_hands(before: _Seen | None, now: _Seen) -> bool:

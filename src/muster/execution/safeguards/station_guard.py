@@ -7,7 +7,8 @@ A pick, a drop or a delivery is admitted to its stops, and to what the ledger ad
 it must work at another station, it reports that and ends without using a retry. The ledger then
 claims that station for the next attempt. It also ends if it sees that its destination is full, or
 lacks its container. Hands open for a container only where that one receives the load, and over no
-other known container. A load that was given up is carried clear of all others.
+other known container. A robot that recognises no loads goes by the table for both. A load that was
+given up is carried clear of all others, unless it is put back at its source.
 
 Any other skill of one robot grips at a station only if its step names that as its `station`.
 """
@@ -43,7 +44,7 @@ from muster.execution.safeguards.load_tracker import (
     loads_in_sight,
     nearest_place,
 )
-from muster.execution.safeguards.lying_loads import CLEAR_M, LyingLoads, receives, rivals_of
+from muster.execution.safeguards.lying_loads import CLEAR_M, LyingLoads, on_level, receives
 from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.execution.values import replace
 
@@ -95,7 +96,7 @@ class StationGuard:
         """Return `BodyView.keep_clear`."""
         if not self._is_plain_drop(work, view) or self.lying.holds_container(view):
             return ()
-        goal = _on_level(self._goals()[0], view.pose) if work.spec.stops else view.pose
+        goal = on_level(self._goals()[0], view.pose) if work.spec.stops else view.pose
         if separation(view.pose, goal) > 2 * LIES_AT_M:
             return ()
         # A station's capacity says that it has room for its loads side by side.
@@ -148,9 +149,12 @@ class StationGuard:
             return False
         hands = hands_of(view)
         at = hands if self._station_at(hands) else _after_braking(hands, view)
-        if not (name := self._station_at(at)):
-            loads = self.lying.in_sight(view).values()
-            return any(separation(x, y) < LIES_AT_M for x in loads for y in (hands, at))
+        name, loads = self._station_at(at), self.lying.in_sight(view)
+        metres = min(nearest_place(one, loads)[0] for one in (hands, at))
+        if not name:
+            return metres < LIES_AT_M
+        if metres < CLEAR_M and name not in self._sources:  # Any load may be an empty container.
+            return True
         # A part that is meant for a container has no claim on the station's room.
         is_for_container = bool(self._access.container) and name in self._admitted
         # All loads leave the hands at once, but the claim on the station is for one.
@@ -243,17 +247,37 @@ class StationGuard:
 
     def _check_destination(self, work: Execution, view: BodyView) -> SkillStep | None:
         (goal,), place = self._goals(), work.spec.stops[-1].place
-        goal = _on_level(goal, view.pose)
+        goal = on_level(goal, view.pose)
         is_opening = work.last.grip is False or REACH in work.spec.parameters
+        box = self._access.container
+        if box and not (is_opening or view.recognises_loads):
+            return self._check_by_table(work, box, goal, view)
         if is_opening or separation(view.pose, goal) > LIES_AT_M or not view.recognises_loads:
             return None
-        box = self._access.container
         if box and self._lacks_container(box, goal, view):
             return self._without_container(work, box, place, view.now_s)
         if not box and (loads := self._obstacles_at(place, view)):
             return self._without_room(work, loads, place, view.now_s)
         self._hindered_since = math.inf
         return None
+
+    def _check_by_table(
+        self, work: Execution, box: str, goal: Pose2D, view: BodyView
+    ) -> SkillStep | None:
+        """A robot that recognises no loads fills a container only if no other can be there."""
+        if box not in self.lying.containers:  # A member has an older release.
+            return None
+        at, place = self.lying.in_sight(view).get(box), work.spec.stops[-1].place or 'the stop'
+        if at is None or separation(at, goal) > LIES_AT_M:
+            why = f'it is not listed at {place}; bring it there, and run `muster load found`'
+        elif (other := nearest_place(at, self.lying.rivals(box, view)))[0] < CLEAR_M:
+            why = (
+                f'{other[1]} is at {place} too; move that away, and run `muster load found` or '
+                '`muster load removed`'
+            )
+        else:
+            return None
+        return _ended(work, Outcome.TASK_FAILED, f'the robot cannot see {box}, and {why}')
 
     def _lacks_container(self, box: str, goal: Pose2D, view: BodyView) -> bool:
         at = view.objects.get(box)
@@ -332,14 +356,15 @@ class StationGuard:
     def _allow_filling(self, step: SkillStep, work: Execution, view: BodyView) -> SkillStep:
         """Keep the hands closed at the destination unless the container would receive the load."""
         box, hands, loads = self._access.container, hands_of(view), self.lying.in_sight(view)
-        goals = (_on_level(one, view.pose) for one in self._goals())
+        goals = (on_level(one, view.pose) for one in self._goals())
         is_there = any(separation(hands, goal) < 2 * LIES_AT_M for goal in goals)
         is_opening = work.last.grip is False or not view.is_holding
-        if is_opening or not (is_there and view.recognises_loads and work.spec.kind in MOVERS):
+        can_tell = view.recognises_loads or box in loads
+        if is_opening or not (is_there and can_tell and work.spec.kind in MOVERS):
             return step
         if box not in loads:
             return self._without_container(work, box, work.spec.stops[-1].place, view.now_s)
-        rivals = rivals_of(box, loads)
+        rivals = self.lying.rivals(box, view)
         if receives(loads[box], rivals.values(), hands):
             return step
         metres, other = nearest_place(hands, rivals)
@@ -380,7 +405,7 @@ class StationGuard:
         the hands opened."""
         box, goals = self._access.container, self._goals()
         is_packed = box and goals and view.recognises_loads and work.spec.kind in MOVERS
-        if is_packed and self._lacks_container(box, _on_level(goals[0], view.pose), view):
+        if is_packed and self._lacks_container(box, on_level(goals[0], view.pose), view):
             self._success = success
             return self._without_container(work, box, work.spec.stops[-1].place, view.now_s)
         self._admitted = set()  # The ledger ends the admission with the step.
@@ -455,11 +480,6 @@ def _after_braking(hands: Pose2D, view: BodyView) -> Pose2D:
     """Return where the hands may be once a body that still moves has come to rest."""
     slide = BRAKING_S * complex(view.velocity.vx, view.velocity.vy) * cmath.rect(1, view.pose.yaw)
     return Pose2D(hands.x + slide.real, hands.y + slide.imag, 0.0, hands.level)
-
-
-def _on_level(at: Pose2D, here: Pose2D) -> Pose2D:
-    """A stop that is given by coordinates may name no level."""
-    return at if at.level else Pose2D(at.x, at.y, at.yaw, here.level)
 
 
 def _is_beside_teammate(at: Pose2D, view: BodyView) -> bool:

@@ -43,36 +43,42 @@ def with_step_access(state: LedgerState, task: Task, index: int, parameters: str
     unknown = [one.place for one in barred if one.place not in state.stations]
     row = state.loads.outermost(named_load(parameters)) if step.kind != DROP else None
     goal = next((one.station for one in visits if one.action == 'put'), '')
+    box = container_of(task, step) if step.into else ''
     access = Access(
         admitted=tuple(sorted({*(one.station for one in visits if one.stop < 0), *unknown})),
         source=_source(visits) if row is not None and row.location == Location.STATION else '',
-        container=container_of(task, step) if step.into else '',
+        container=box,
         packed=_packed(state, goal),
         was_full=any((one.event, one.place) == (LoadEvent.SEEN, goal) for one in findings),
-        containers=_containers(state, step) if state.all_have(Feature.REACH) else {},
+        containers=_containers(state, step, box) if state.all_have(Feature.REACH) else {},
     )
     return with_access(parameters, access)
 
 
-def _containers(state: LedgerState, step: Step) -> dict[str, Stop | None]:
-    """Return the loads on the site that have contents, or that a running task fills. If they are
-    too many, those at the step's stops and those in hands come first."""
+def _containers(state: LedgerState, step: Step, own: str) -> dict[str, Stop | None]:
+    """Return the loads that have contents, or that a mission has named as containers. One that the
+    table does not have on the site is taken to lie where a running task fills it.
+
+    If they are too many, the step's `own` comes first, then those that are being filled, at the
+    step's stops or in hands, and then those that were named last.
+    """
     table, tasks = state.loads, state.held_tasks()
-    found: dict[str, Stop | None] = {
-        container_of(task, one): one.stops[0] if one.stops else None
+    in_use: dict[str, Stop | None] = {
+        container_of(task, one): one.stops[-1] if one.stops else None
         for task in sorted(tasks, key=lambda one: one.id)
         for one in task.spec.steps
         if one.into
     }
-    rows = [table.rows[name] for name in table.filled.union(found) if name in table.rows]
-    places, near = {stop.place for stop in step.stops}, set(found)
-    for row in rows:
-        if row.location in Location.OFF_SITE:
+    in_use |= {own: step.stops[-1]} if own else {}
+    found = dict.fromkeys(state.containers) | in_use
+    places, near = {stop.place for stop in step.stops}, set(in_use)
+    for name in sorted(table.filled.union(found)):
+        if (row := table.rows.get(name)) is None or row.location in Location.OFF_SITE:
             continue
-        found[row.name] = _where(row)
+        found[name] = _where(row)
         if row.holder in places or row.location == Location.ROBOT:
-            near.add(row.name)
-    names = sorted(filter(None, found), key=lambda name: (name not in near, name))
+            near.add(name)
+    names = sorted(filter(None, found), key=lambda name: (name != own, name not in near))
     return {name: found[name] for name in names[:MOST_CONTAINERS]}
 
 

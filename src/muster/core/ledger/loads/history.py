@@ -149,6 +149,7 @@ def _enter(state: LedgerState, table: LoadTable, task: Task, report: Cargo) -> N
     new = with_entry(row, task.id, report, where)
     table.put(new if is_newest or row is None else replace(row, history=new.history))
     if new.location == Location.LOAD and is_newest:
+        state.note_container(new.holder)
         box = table.rows.get(new.holder)
         if box is None or (box.location != Location.ROBOT and box.holder != in_words(report)):
             table.locate(new.holder, *location_at(state, in_words(report)), report.time)

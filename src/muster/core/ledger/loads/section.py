@@ -139,7 +139,7 @@ def _doubt_hands(state: LedgerState, backup: Backup) -> None:
 SECTION = Section(
     'loads',
     Scope.EACH,
-    fields=(Field('loads', KEPT, LoadTable.stored, LoadTable),),
+    fields=(Field('loads', KEPT, LoadTable.stored, LoadTable), Field('containers', KEPT)),
     rules={NoteCargo: note_cargo},
     renamed=_rename,
     time_stepped=_keep_order,

@@ -15,6 +15,7 @@ from muster.core.types import Cargo, Pose2D, RobotId, Stop, TaskId
 
 MOST_ENTRIES = 20
 """That a load's history keeps."""
+REMEMBERED_CONTAINERS = 200
 
 
 class Location:
