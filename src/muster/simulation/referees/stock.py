@@ -85,8 +85,8 @@ class StockChecker(Checker):
         self._known.add(move.name)
         self._stir()
         before, after = place_at(self._run, move.before), place_at(self._run, move.after)
-        if move.how == 'grasp':
-            self._unsensed.grasp(move.name, before)
+        if move.how == 'grasp' and self._unsensed.grasp(move.name, before):
+            move = move._replace(before=None)  # The team has never counted it there.
         if move.how in ('person', 'fall', 'slip'):
             self._unsensed.move(move.name, before, after)
             if before and move.name not in self._run.ledger.loads.rows:

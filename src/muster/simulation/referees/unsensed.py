@@ -50,10 +50,13 @@ class UnsensedChanges:
         """The table did not know that a load which has moved unnoticed was at a place."""
         self._places[place].unlisted.add(name)
 
-    def grasp(self, name: str, place: str) -> None:
-        """A robot has a load now. Only a named one shows which other place it has left."""
+    def grasp(self, name: str, place: str) -> bool:
+        """A robot has a load now. Only a named one shows which other place it has left. Return
+        whether it had come to this place unnoticed."""
+        was_added = name in self._places[place].added
         self.loads.discard(name)
         self._places[place].added.discard(name)
+        return was_added
 
     def locate(self, name: str) -> None:
         """A person has truly said where a load is. That does not say where it came from."""
