@@ -185,6 +185,9 @@ class DeliveryChecker(Checker):
             came = ((x, LoadState(at)) for x, at in origins.items())
             wanted = own_loads(name, source, came, self._run.pose_error_m)
             wanted.update(() if name else seen.delivered | self._revived_by(task).delivered)
+            # A pick without a name takes the container that its mission has filled there.
+            filled = (x for x in steps[:pick] if x.into and x.stops[-1:] == steps[pick].stops[:1])
+            wanted.update(() if name else (self._container_of(task, x) for x in filled))
             if arrived := sorted(wanted & there):
                 there.remove(arrived[0])
                 seen.delivered.add(arrived[0])
@@ -208,8 +211,7 @@ class DeliveryChecker(Checker):
             return f'{holders[0]} holds the container of {name}'
         if not (step.into and handling.recognises_loads):
             return ''
-        named = (n for n, one in enumerate(task.spec.steps) if one.name == step.into)
-        box = self._tasks[task.id].fetched.get(next(named, -1), step.into)
+        box = self._container_of(task, step)
         if any(fnmatchcase(box, one) for one in handling.containers):
             is_inside = parcels.inside.get(name) == box
         elif box in parcels.poses:
@@ -217,6 +219,10 @@ class DeliveryChecker(Checker):
         else:
             is_inside = box not in self._moved_by
         return '' if is_inside else f'{name} is not inside {box}'
+
+    def _container_of(self, task: Task, step: Step) -> str:
+        named = (n for n, one in enumerate(task.spec.steps) if one.name == step.into)
+        return self._tasks[task.id].fetched.get(next(named, -1), step.into)
 
     def _is_abandoned(self, task: Task, name: str) -> bool:
         parcels = self._parcels
