@@ -78,6 +78,10 @@ ONCE_FAILED_WITH_ORDERS = {
     20001: 'the operator forgot a robot that was taken just before the team lost its leader',
     20030: 'a robot that had stepped aside from a box slid on, and missed its stop',
     20179: 'the checker blamed the team for a cycle that a second order had asked for',
+    20296: 'the checker did not let a mission fetch its box from where a person had put it',
+    20335: 'the checker expected the count to follow a grasp that was never reported',
+    20418: 'a station counted as empty because a robot without power stood over its load',
+    20425: 'a load that lay beside the one that was picked was taken for its contents',
 }
 
 

@@ -21,6 +21,7 @@ from collections.abc import Mapping
 
 from muster.core.coordinator.base.config import DRIVE, WALK
 from muster.core.coordinator.base.effects import RuleHands
+from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.ledger.hand_over.parts import REACH
 from muster.core.loads import (
     CARRY,
@@ -33,6 +34,7 @@ from muster.core.loads import (
     access_in,
     named_load,
 )
+from muster.core.parameters import read_parameters
 from muster.core.types import Outcome, Pose2D, TaskId, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.authority import Authority
@@ -44,7 +46,13 @@ from muster.execution.safeguards.load_tracker import (
     loads_in_sight,
     nearest_place,
 )
-from muster.execution.safeguards.lying_loads import CLEAR_M, LyingLoads, on_level, receives
+from muster.execution.safeguards.lying_loads import (
+    CLEAR_M,
+    MOVED_M,
+    LyingLoads,
+    on_level,
+    receives,
+)
 from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.execution.values import replace
 
@@ -72,7 +80,8 @@ class StationGuard:
         self._origin: str | None = None
         """The place of the newest grasp."""
         self._target = ''
-        self._contents: set[str] = set()
+        self._contents: dict[str, tuple[Pose2D, Pose2D]] = {}
+        """What may travel with the robot, with where it and the hands were when first seen so."""
         self._seen_empty: set[str] = set()
         self._caught: tuple[str, str] | None = None
         """The load that the hands close on and its station, until the skill reports a load."""
@@ -116,7 +125,7 @@ class StationGuard:
         spec, attempt = work.spec, (work.task_id, work.attempt)
         if attempt != self._attempt:
             self._attempt, self._sources = attempt, set()
-            self._contents, self._was_away, self._left_behind = set(), False, ''
+            self._contents, self._was_away, self._left_behind = {}, False, ''
         self._work, self._access, self._success = work, access_in(spec.parameters), None
         self._target, self._hindered_since, self._seen_empty = '', math.inf, set()
         self._caught = None
@@ -217,16 +226,20 @@ class StationGuard:
         return self._check_destination(work, view)
 
     def _note_contents(self, view: BodyView) -> None:
-        """What is seen at the hands short of the destination travels with the robot."""
+        """What is seen at the hands short of the destination travels with the robot, unless it has
+        stayed where it was while the hands moved."""
         hands, goals = hands_of(view), self._goals()
-        self._contents.intersection_update(
-            name for name, at in view.objects.items() if separation(at, hands) < OWN_M
-        )
+        near = {name: at for name, at in view.objects.items() if separation(at, hands) < OWN_M}
+        self._contents = {
+            name: (at, hands_at)
+            for name, (at, hands_at) in self._contents.items()
+            if name in near
+            and not 2 * separation(at, near[name]) < MOVED_M < separation(hands_at, hands)
+        }
         self._was_away |= all(separation(hands, goal) > OWN_M for goal in goals)
-        for name, at in view.objects.items():
-            is_short = all(separation(at, goal) > OWN_M for goal in goals)
-            if is_short and separation(at, hands) < OWN_M and name not in view.held:
-                self._contents.add(name)
+        for name, at in near.items():
+            if all(separation(at, goal) > OWN_M for goal in goals) and name not in view.held:
+                self._contents.setdefault(name, (at, hands))
 
     def _note_remains(self, work: Execution, view: BodyView) -> None:
         """Look back at a source. Only now can its loads be told from the contents of this one."""
@@ -350,6 +363,8 @@ class StationGuard:
         if step.grip_target and not view.is_holding:
             self._target = step.grip_target
         if step.trouble is Trouble.NOT_FOUND and work.cargo is None:
+            if name := self._doubtful_load(work, view):
+                return _ended(work, Outcome.STOPPED, f"{name} may be in a teammate's hands")
             self._note_absence(work, view)
         return self._confirm(step, work, view) if step.outcome is Outcome.SUCCEEDED else step
 
@@ -449,6 +464,19 @@ class StationGuard:
             wait = Wait(WaitKind.STATION, station, 'running a command')
             return replace(step, grip=None).waiting(wait)
         return step
+
+    def _doubtful_load(self, work: Execution, view: BodyView) -> str:
+        """Return a load that a pick of any load has left alone, because a teammate stands over it.
+        Its station is then not known to be empty."""
+        spec, places = work.spec, self._tracker.places
+        source = spec.stops[0].place if spec.stops and spec.kind in (PICK, CARRY) else ''
+        if named_load(spec.parameters) or source not in self._rules.stations.keys() & places:
+            return ''
+        of_others = (read_parameters(spec.parameters) or {}).get(NOT_PARCELS)
+        taken = [*view.loads, *(of_others if isinstance(of_others, list) else ())]
+        there = (x for x in loads_in_sight(view).items() if _lies_in(x[1], source, places))
+        free = (name for name, at in there if name not in taken and _is_beside_teammate(at, view))
+        return min(free, default='')
 
     def _note_absence(self, work: Execution, view: BodyView) -> None:
         name = named_load(work.spec.parameters)
