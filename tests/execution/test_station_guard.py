@@ -3,12 +3,15 @@
 
 """Hands work only where they are admitted, and what they hold outlasts a stop and a restart."""
 
+import json
+
 import pytest
 from msgspec.structs import replace
 from tests.plane import pose
 from tests.small_sites import STREET
 
 from muster.core.coordinator.base.effects import RuleHands
+from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.loads import Access, with_access
 from muster.core.types import Cargo, Outcome, Stop, TaskSpec
 from muster.execution.skills import SkillStep, Trouble
@@ -331,3 +334,43 @@ def test_a_robot_reports_what_remains_in_its_source_but_not_what_is_in_its_load(
     robot.sees(True, T=robot.at + 0.3, U=robot.at + 0.3 if is_packed else PRESS)
     robot.run(3)
     assert robot.reports.count(('remains', 'U', 'b')) == (not is_packed)
+
+
+@pytest.mark.parametrize(
+    ('containers', 'opens'),
+    [
+        ({'box': Stop('b')}, True),
+        ({'box': Stop('b'), 'other': Stop('a')}, True),
+        ({}, True),  # A member has an older release.
+        ({'box': Stop('a')}, False),
+        ({'box': None}, False),
+        ({'box': Stop('b'), 'other': Stop('b')}, False),
+    ],
+)
+def test_a_robot_that_recognises_nothing_checks_the_container_by_the_table(containers, opens):
+    robot = Hands()
+    robot.senses = {'is_holding': True, 'recognises_loads': False}
+    step = robot.begin('drop', 'b', RELEASE, container='box', containers=containers)
+    assert (step.grip, step.outcome) == ((False, None) if opens else (None, Outcome.TASK_FAILED))
+
+
+def test_a_load_that_stays_behind_the_hands_is_not_taken_for_their_contents():
+    robot = Hands(PRESS - 0.7)
+    robot.pick('b', U=PRESS)
+    robot.begin('drop', 'b', walk(PRESS), step=1)
+    robot.at = PRESS - 0.3
+    robot.sees(True, T=PRESS, U=PRESS)
+    assert robot.until_end().outcome is Outcome.STOPPED
+    assert ('seen', 'U', 'b') in robot.reports
+
+
+@pytest.mark.parametrize('of_others', [[], ['T']])
+def test_a_station_is_not_empty_while_a_teammate_stands_over_a_free_load(of_others):
+    robot = Hands(PRESS - 1.5)
+    robot.senses = {'objects': {'T': pose(PRESS)}, 'neighbours': (pose(PRESS + 0.3),)}
+    robot.skill.wish = SkillStep(outcome=Outcome.TASK_FAILED, trouble=Trouble.NOT_FOUND)
+    spec = TaskSpec(
+        kind='pick', stops=(Stop('b'),), parameters=json.dumps({NOT_PARCELS: of_others})
+    )
+    robot.executor.begin('task', 1, spec, LIMITS)
+    assert (robot.run().trouble is Trouble.NOT_FOUND) == bool(of_others)
