@@ -82,6 +82,7 @@ ONCE_FAILED_WITH_ORDERS = {
     20335: 'the checker expected the count to follow a grasp that was never reported',
     20418: 'a station counted as empty because a robot without power stood over its load',
     20425: 'a load that lay beside the one that was picked was taken for its contents',
+    20586: 'a machine was told to take a load that a taken robot had set down on its way',
 }
 
 

@@ -85,9 +85,13 @@ class Unloading:
         return None
 
     def lost(self, mission: Running, step: int) -> str:
-        """Return a load that a mission owes at a step, counted from 1, and has lost."""
+        """Return a load that a mission owes at a step, counted from 1, and has lost, or has set
+        down on its way because a person took the robot."""
         newest = {one.name: one for task, one in self._reports if task == mission.task_id}
-        lost = (one for one in newest.values() if one.event == LoadEvent.LOST)
+        of_step = {one.step: one for task, one in self._reports if task == mission.task_id}
+        left = (x for x in of_step.values() if x.event == LoadEvent.LEFT)
+        lost = [one for one in newest.values() if one.event == LoadEvent.LOST]
+        lost += (x for x in left if x.step in open_picks(mission.spec.steps, step - 1))
         return next((x.name for x in lost if x.attempt == mission.attempt and x.step < step), '')
 
     def carried(self, reports: tuple[tuple[TaskId, Cargo], ...], repeat: int, now: float) -> None:
