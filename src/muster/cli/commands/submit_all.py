@@ -22,6 +22,14 @@ if TYPE_CHECKING:
     from muster.core.types import Response
 
 
+def _known_encoding(_context: click.Context, _option: click.Parameter, name: str) -> str:
+    try:
+        'a'.encode(name or 'utf-8')
+    except (LookupError, UnicodeError):
+        raise click.BadParameter(f'{name!r} is not known; use a name such as cp1250') from None
+    return name
+
+
 @click.command('submit-all')
 @click.argument('scenario', metavar='FILE')
 @click.option(
@@ -33,6 +41,13 @@ if TYPE_CHECKING:
     multiple=True,
     metavar='HEADING',
     help='Skip this column of a CSV or Excel file; repeatable.',
+)
+@click.option(
+    '--encoding',
+    default='',
+    metavar='NAME',
+    callback=_known_encoding,
+    help='Of a CSV file whose code page is not recognised, such as cp1250.',
 )
 @url_option
 @click.option(
@@ -58,6 +73,7 @@ def submit_all(
     request_id: str,
     as_json: bool,
     dry_run: bool = False,
+    encoding: str = '',
     ignored: tuple[str, ...] = (),
 ) -> None:
     """Submit an order list, or the tasks of a scenario, to a running team.
@@ -86,11 +102,11 @@ def submit_all(
 
         if faults or wait_for_robots:
             raise click.UsageError('--faults and --wait-for-robots are for scenarios')
-        options: dict[str, Any] = {'ignored': ignored, 'as_json': as_json}
+        options: dict[str, Any] = {'ignored': ignored, 'encoding': encoding, 'as_json': as_json}
         submit_orders(user_path(scenario), batch=request_id, is_dry_run=dry_run, **options)
-    elif dry_run or ignored or not uses_ros():
+    elif dry_run or ignored or encoding or not uses_ros():
         raise click.UsageError(
-            '--dry-run, --ignore-column and --url are for .csv, .xlsx and .jsonl files'
+            '--dry-run, --ignore-column, --encoding and --url are for .csv, .xlsx and .jsonl files'
         )
     else:
         _play(scenario, faults, wait_for_robots, request_id, as_json)

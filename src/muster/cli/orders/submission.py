@@ -29,6 +29,7 @@ def submit_orders(
     *,
     batch: str,
     ignored: Collection[str],
+    encoding: str,
     is_dry_run: bool,
     as_json: bool,
 ) -> None:
@@ -41,7 +42,7 @@ def submit_orders(
     OutcomeUnknownError, LeftAloneError
         some orders may have been accepted.
     """
-    orders = read_orders(path, ignored)
+    orders = read_orders(path, ignored, encoding=encoding)
     with connect() as team:
         sender = Sender(team, orders, batch or BATCH)
         outcome = sender.outcome

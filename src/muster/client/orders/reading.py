@@ -29,6 +29,7 @@ import msgspec
 
 from muster.client.errors import InvalidRequestError
 from muster.client.models import MissionModel, TaskModel, parse_work
+from muster.client.orders.code_pages import encoding_of
 from muster.client.orders.columns import Columns, LocalTime, WrittenNumber, is_header
 from muster.core.ledger.receipts import task_number
 from muster.core.types import ConfigurationError, TaskSpec
@@ -79,10 +80,13 @@ class Order:
         )
 
 
-def read_orders(path: Path, ignored: Collection[str] = (), replays: bool = False) -> list[Order]:
+def read_orders(
+    path: Path, ignored: Collection[str] = (), replays: bool = False, encoding: str = ''
+) -> list[Order]:
     """All orders of a CSV, Excel or JSON Lines file, without the columns in `ignored`.
 
-    With `replays`, a table may be an export of past tasks, as `Columns` describes.
+    With `replays`, a table may be an export of past tasks, as `Columns` describes. The `encoding`
+    of a text file is recognised unless it is given.
 
     Raises
     ------
@@ -90,7 +94,7 @@ def read_orders(path: Path, ignored: Collection[str] = (), replays: bool = False
         with a line for each mistake in the file.
     """
     try:
-        lines = list(_lines(path, ignored, replays))
+        lines = list(_lines(path, ignored, replays, encoding))
     except ConfigurationError as error:
         raise ConfigurationError(f'{path}: {error}') from error
     orders, mistakes = _orders(lines)
@@ -109,10 +113,10 @@ def in_words(path: Path, mistakes: Iterable[tuple[int, str]]) -> str:
     return '\n'.join(lines)
 
 
-def _lines(path: Path, ignored: Collection[str], replays: bool) -> Iterator[_Line]:
+def _lines(path: Path, ignored: Collection[str], replays: bool, encoding: str) -> Iterator[_Line]:
     suffix, most = path.suffix.lower(), MAX_ITEMS['tasks']
     if suffix in JSON_LINES:
-        return _json_lines(decode(read_bytes(path), str(path)), most)
+        return _json_lines(_text(path, encoding), most)
     if suffix in WORKBOOKS and suffix not in EXCEL:
         raise ConfigurationError(f'{suffix} workbooks are not read; save it as .xlsx or as CSV')
     try:
@@ -121,11 +125,16 @@ def _lines(path: Path, ignored: Collection[str], replays: bool) -> Iterator[_Lin
 
             table = read_sheet(read_bytes(path), is_header, most)
         else:
-            table = Table(decode(read_bytes(path), str(path)), is_header, most)
+            table = Table(_text(path, encoding), is_header, most)
     except ConfigurationError as error:
         hint = ' with a column `kind`, for the skill' if str(error).endswith('header') else ''
         raise ConfigurationError(f'{error}{hint}') from error
     return _table_lines(path, table, Columns(table, ignored, replays))
+
+
+def _text(path: Path, encoding: str) -> str:
+    data = read_bytes(path)
+    return decode(data, str(path), encoding or encoding_of(data))
 
 
 def _table_lines(path: Path, table: Table, columns: Columns) -> Iterator[_Line]:

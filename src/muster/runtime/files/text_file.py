@@ -5,18 +5,13 @@
 
 from __future__ import annotations
 
-import codecs
+import json
 import warnings
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.limits import MAX_BYTES
 
-_MARKS = (
-    ((codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE), 'utf-32'),
-    ((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE), 'utf-16'),
-    ((codecs.BOM_UTF8,), 'utf-8-sig'),
-)
 _DOS_END = '\x1a'
 
 
@@ -41,18 +36,19 @@ def read_bytes(path: Path) -> bytes:
     return data
 
 
-def decode(data: bytes, name: str) -> str:
-    """Text with `\\n` line ends from UTF-8, UTF-16, UTF-32 or, with a warning, Windows-1252."""
-    encoding = next((one for marks, one in _MARKS if data.startswith(marks)), '')
-    if not encoding and data[:2].count(0) == 1:
-        encoding = 'utf-16-be' if data[0] == 0 else 'utf-16-le'
+def decode(data: bytes, name: str, encoding: str = '') -> str:
+    """Text with `\\n` line ends from the given encoding, or from UTF-8, UTF-16, UTF-32 or, with a
+    warning, Windows-1252. No other code page is guessed: all robots must read a site alike."""
     try:
-        text = data.decode(encoding or 'utf-8')
+        text = data.decode(encoding or json.detect_encoding(data))
     except UnicodeDecodeError as error:
         line = data.count(b'\n', 0, error.start) + 1
         text = '' if encoding else _windows_text(data)
         if not text:
-            raise ConfigurationError(f'line {line}: is not UTF-8 text; save it as UTF-8') from None
+            kind = encoding or 'UTF-8'
+            raise ConfigurationError(
+                f'line {line}: is not {kind} text; save it as UTF-8'
+            ) from None
         warn(f'{name}: is not UTF-8 (line {line}) and was read as Windows-1252; save it as UTF-8')
     return text.replace('\r\n', '\n').replace('\r', '\n').lstrip('\ufeff').rstrip(_DOS_END)
 
