@@ -3,12 +3,16 @@
 
 """Teams of one squad or several keep the right time when a robot boots with a wrong wall clock."""
 
+from datetime import datetime, timezone
+
 import pytest
+from tests.virtual_hall import WORLD, write_hall
 
 from muster.core.time_steps import DAY_S, YEAR_S
 from muster.core.types import SetTime, Stop, Submit, TaskSpec, TaskState
 from muster.simulation.faults import CLOCK_ERRORS_S, WrongClock
 from muster.simulation.run import TeamRun
+from muster.testing import VirtualTeam
 
 
 @pytest.mark.parametrize(('robots', 'squads'), [(3, 1), (6, 2), (4, 4)])
@@ -76,3 +80,18 @@ def test_a_task_that_is_already_awarded_keeps_its_wait(squads, restarts):
     assert ledger().time_steps and ledger().tasks['task_0001'].state <= TaskState.AWARDED
     run.agenda.run(45.0)
     assert ledger().tasks['task_0001'].state in (TaskState.EXECUTING, TaskState.DONE)
+
+
+@pytest.mark.parametrize('is_date', [True, False])
+def test_only_a_deadline_that_was_given_as_a_date_passes_with_a_correction(tmp_path, is_date):
+    start = 1.8e9
+    times = {
+        name: datetime.fromtimestamp(start + seconds, timezone.utc) if is_date else f'{seconds}s'
+        for name, seconds in (('earliest_start', 3600), ('deadline', 7200))
+    }
+    with VirtualTeam(write_hall(tmp_path, 'a'), start=start) as team:
+        order = team.client.submit('go_to', [next(iter(WORLD['places']))], **times)
+        team.client.set_time(start + 14 * 3600)
+        team.run(10)
+        task = team.client.task(order.id)
+        assert (task.state.name, task.attempt) == ('FAILED' if is_date else 'PENDING', 0)

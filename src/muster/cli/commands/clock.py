@@ -46,7 +46,7 @@ def set_time(moment: TimeLeft | None, **how: Any) -> None:
     """Set team time to this computer's clock, or to MOMENT, such as "2027-03-01 17:00".
 
     The team keeps to it, whatever the robots' clocks show, until all robots are off at once. No
-    history is deleted, and no task misses its deadline because of the correction.
+    history is deleted, and a time that was given as a duration keeps its wait. Dates stay.
     """
     from muster.core.types import SetTime
 

@@ -134,7 +134,7 @@ def _corrected(
             continue
         is_undated = max(moment, step.before) < EARLIEST_DATE
         if how is not None and how.date is not None and step.after >= EARLIEST_DATE:
-            if name != 'deadline_s' or how.date > step.after:
+            if name != 'deadline_s' or how.date > step.after or state.all_have(Feature.KEPT_DATES):
                 known[name] = how.date
         elif is_undated or (how is not None and how.at > wrong_since):
             known[name] = max(moment + step.after - step.before, 1e-3)  # 0 would mean none

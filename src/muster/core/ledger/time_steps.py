@@ -7,7 +7,7 @@ A correction has these effects:
 
 - History and request ids are kept, and skipped time does not count as their age.
 - A time that was given as a duration, and a schedule with an interval, keep their wait.
-- A date stays, except that a deadline moves with a correction that would pass it.
+- A date stays, so a task fails whose hard deadline has really passed.
 - A cron schedule treats skipped occurrences as missed, unless team time was before 2020. After a
   step back of more than a day, it goes on from the new time.
 
