@@ -157,3 +157,15 @@ def test_a_shift_is_a_rigid_motion():
         approx(0.2 + math.pi / 2),
         'up',
     )
+
+
+@pytest.mark.parametrize(
+    ('sigma_m', 'lowered_s', 'metres'), [(0.4, 0, 0.8), (0.4, 1, 0.8), (0.4, 3, 0.25), (9, 0, 1.0)]
+)
+def test_a_correction_within_two_stated_deviations_is_no_jump(sigma_m, lowered_s, metres):
+    for more_m in (-0.01, 0.01):
+        check = started(pose_sigma_m=sigma_m)
+        for now in range(10, 11 + lowered_s):
+            check.update(view(START, 1.0, pose_sigma_m=0.03), now)
+        check.update(view(START + metres + more_m, 1.0, pose_sigma_m=0.03), now)
+        assert bool(check.problem) == (more_m > 0)

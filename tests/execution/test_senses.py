@@ -316,7 +316,7 @@ def test_only_a_named_battery_must_be_known(is_named):
 @pytest.mark.parametrize(
     ('readings', 'charge'),
     [
-        ([(50.0,), (1.0,)], 0.01),
+        ([(4.0,), (1.0,)], 0.01),
         ([(1.04,)], 1.0),
         ([(1.0, True, 0.1, 10.0)], 0.01),
         ([(math.nan, True, 4.0, 10.0)], 0.4),
@@ -330,6 +330,60 @@ def test_a_battery_is_read_as_drivers_report_it(readings, charge):
     for one in readings:
         gauge.read(BatteryReading(*one), 0.0)
     assert (gauge.charge if gauge.is_known(1.0) else None) == approx(charge)
+
+
+def charges_after(*runs):
+    """The believed charge at the end of each run of a `percentage` and its seconds."""
+    gauge, now, found = BatteryGauge(), 0.0, []
+    for told, seconds in runs:
+        for _ in range(round(seconds * 2)):
+            gauge.read(BatteryReading(told), now := now + 0.5)
+            assert gauge.is_known(now)
+        found.append(gauge.charge)
+    return found
+
+
+@pytest.mark.parametrize(
+    ('runs', 'charges'),
+    [
+        ([(0.8, 60), (0.0, 9), (0.8, 1)], [0.8, 0.8, 0.8]),
+        ([(80.0, 60), (0.0, 1), (79.0, 1)], [0.8, 0.8, 0.79]),
+        ([(0.8, 60), (0.02, 11)], [0.8, 0.02]),
+        ([(0.1, 60), (1.0, 5), (1.0, 6)], [0.1, 0.1, 1.0]),
+        ([(0.8, 60), (0.0, 6), (0.5, 6), (0.0, 6)], [0.8] * 4),
+        ([(0.0, 1), (0.8, 1.5)], [0.0, 0.8]),
+        ([(1.0, 1), (1.06, 600), (0.96, 1)], [1.0, 1.0, 0.96]),
+        ([(1.06, 600), (0.96, 1)], [1.0, 0.96]),
+        ([(0.95, 60), (95.0, 1), (0.95, 1)], [0.95] * 3),
+        ([(50.0, 0.5), (0.95, 1)], [0.5, 0.95]),
+        ([(50.0, 60), (1.0, 11)], [0.5, 0.01]),
+        ([(3.0, 60), (2.0, 60), (1.0, 600), (0.0, 1)], [0.03, 0.02, 0.01, 0.0]),
+        ([(1.0, 60), (2.0, 11)], [1.0, 0.02]),
+    ],
+)
+def test_an_impossible_change_of_charge_counts_only_if_it_lasts(runs, charges):
+    assert charges_after(*runs) == approx(charges)
+
+
+@pytest.mark.parametrize('behind_s', [0.0, 90.0])
+@pytest.mark.parametrize('step_s', [1.5, 3.0, 9.0])
+def test_a_sensor_whose_clock_steps_back_is_late_for_only_twenty_seconds(behind_s, step_s):
+    robot = Robot()
+    robot.drivers['odom'] = lambda: robot.odometry(behind_s)
+    assert robot.walks()
+    robot.drivers['odom'] = lambda: robot.odometry(behind_s + step_s)
+    assert robot.walked(19) == 0
+    robot.walked(2)
+    assert robot.walks() and robot.view.sensed_age_s == approx(0, abs=0.01)
+
+
+def test_a_delay_that_grows_without_reversing_the_stamps_stays_a_delay():
+    robot = Robot()
+    assert robot.walks()
+    began = robot.now
+    robot.drivers['odom'] = lambda: robot.odometry(min(0.9 * (robot.now - began), 3.0))
+    robot.walked(3)
+    assert robot.walked(30) == 0
 
 
 def ranging(things, name='scan', stamp=lambda now: now, sees=lambda points: True, **settings):

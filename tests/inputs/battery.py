@@ -62,6 +62,6 @@ def restarted(tmp_path):
 def contradictory(tmp_path):
     with lone_robot() as robot:
         reads(robot, 50.0)
-        assert robot.walks()
+        robot.walked(11)
         reads(robot, 1.0, present=False)
-        assert robot.stops(0)
+        assert robot.walks() and robot.stops(8.2)

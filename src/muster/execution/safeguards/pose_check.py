@@ -9,9 +9,9 @@ old pose, so the traffic controller judges its first one by the ledger.
 
 A robot stops, returns its work and gives the reason in `muster status` in three cases:
 
-- Its pose jumps by more than 0.5 rad, or by more than 0.25 m and twice `pose_error_m`, beyond what
-  a body can move meanwhile: The pose jumps back, or you locate the robot, or accept the new pose
-  with `muster locate ROBOT --confirm`.
+- Its pose jumps by more than 0.5 rad, or by more than 0.25 m and twice `pose_error_m` and twice
+  its recent standard deviation, beyond what a body can move meanwhile: The pose jumps back, or you
+  locate the robot, or accept the new pose with `muster locate ROBOT --confirm`.
 - After a restart, its first pose is further than 0.25 m and twice `pose_error_m` from the floor
   that the ledger has for it. Or it reports its `start` or the map's origin, as odometry does after
   a power cut, and was not there: Its pose agrees with that floor, or you locate it or accept the
@@ -107,6 +107,9 @@ class PoseCheck:
         self._trusted_in_lift = False
         """The last trusted reading was taken during a ride."""
         self._reported: HeldFloor | None = None
+        self._sigma = 0.0, -math.inf
+        """[m] the highest recent standard deviation, and when it was last stated. A localiser may
+        lower it a moment before its correction arrives."""
 
     def accept(self) -> None:
         """Trust the next reading, wherever it is."""
@@ -157,12 +160,17 @@ class PoseCheck:
                 seconds = min(seconds, self._moves_for(self.commanded_at - arrived_at, speed))
                 walked_m = min(seconds * speed, self._ordered_m(arrived_at, measured))
                 reach_m = walked_m + CREEPS_S * SPARE_SPEED
+            if self._undo is None:  # The body holds floor for an error of two deviations.
+                reach_m += max(2.0 * self._sigma[0] - self._jump_m, 0.0)
             if self._differ(before, pose, reach_m, seconds * TURN_RATE):
                 self._jumped_at = now if self._undo is None else self._jumped_at
                 self._settles_at = now + SETTLES_S
                 self._note_jump(before, pose)
         if self._undo is None:
             self._trusted_in_lift = is_in_lift
+        sigma_m = min(self._limit_m, view.pose_sigma_m)
+        if sigma_m >= self._sigma[0] or now - self._sigma[1] > SETTLES_S:
+            self._sigma = sigma_m, now
         speed = math.hypot(view.velocity.vx, view.velocity.vy)
         self._last = (pose, time, speed, now - view.sensed_age_s)
         if self._undo is None and now < self._settles_at:
