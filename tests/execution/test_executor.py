@@ -145,6 +145,8 @@ def test_a_ride_ends_with_floor_on_the_new_level():
     rig.executor.building.lift_open_at['lift'] = 'low'
     rig.run(5)
     assert rig.executor.whereabouts.is_riding and rig.executor.wait is None
+    rig.executor.building.lift_open_at['lift'] = ''
+    rig.run(5)
     rig.executor.building.lift_open_at['lift'] = 'high'
     rig.run()
     assert rig.output.level == rig.request.held.level == rig.seen.pose.level == 'high'

@@ -66,7 +66,7 @@ def test_a_body_stands_through_its_ride_even_without_a_lease():
     access.let(UP, before(0.35), 'lift', 0)
     for open_at in ('low', ''):
         access.status.lift_open_at['lift'] = open_at
-        assert access.arrival() == '' and access.is_riding
+        assert access.arrival('low', 60) == '' and access.is_riding
         step = access.let(SkillStep(WALKS), before(0.35), '', 60)
         assert (step.command, step.wait, step.obstacle, access.needs.level) == (
             STANDS,
@@ -75,7 +75,58 @@ def test_a_body_stands_through_its_ride_even_without_a_lease():
             'high',
         )
     access.status.lift_open_at['lift'] = 'high'
-    assert [access.arrival(), access.arrival()] == ['high', '']
+    assert [access.arrival('low', 64), access.arrival('low', 64)] == ['high', '']
+
+
+def arrives_at(reports, own_level='low'):
+    """When a ride of 4 s ends, if the controller sends one of these reports in each second."""
+    access = lift('low')
+    access.let(UP, before(0), 'lift', 0)
+    levels = {'l': 'low', 'h': 'high', '.': ''}
+    for now, report in enumerate(reports):
+        access.status.expire(now)
+        if report != ' ':
+            access.status.hear({}, {'lift': levels[report]})
+        if access.arrival(own_level, now):
+            return now
+    return None
+
+
+@pytest.mark.parametrize(
+    ('reports', 'time'),
+    [
+        ('ll....hh', 6),
+        ('ll..hhhh', 6),  # The lift is quicker than the site says.
+        ('llhhhhhhhhhhhh', None),
+        ('llhhhhhh.hhhhhhhh', None),  # The doors reopen for a person.
+        ('llhhhhhh....hh', 12),
+        ('ll         hh', 11),  # There is no radio in the shaft.
+    ],
+)
+def test_an_arrival_counts_only_after_the_doors_were_shut_for_a_ride(reports, time):
+    assert arrives_at(reports) == time
+
+
+def test_a_driver_that_knows_its_level_confirms_an_arrival_at_once():
+    assert arrives_at('ll.hh', own_level='high') == 3
+
+
+def test_a_lift_that_arrives_without_moving_is_named():
+    access = lift('low')
+    access.let(UP, before(0), 'lift', 0)
+    access.status.lift_open_at['lift'] = 'high'
+    for now in (1, 7):
+        assert not access.arrival('low', now)
+        assert access.let(UP, before(0), 'lift', now).command == STANDS
+    access.heed(None, before(0), 7)
+    assert 'travel_s' in access.status.doubts['lift', 'lift']
+
+
+def test_a_body_keeps_its_call_while_a_busy_lift_is_healthy():
+    access = lift()
+    for now in range(0, 10_000, 50):
+        assert access.let(UP, before(2), 'lift', now).outcome is None
+        assert access.needs == Needs(lift='lift', level='low')
 
 
 @pytest.mark.parametrize(('zone', 'clear_m'), [('lift', 1.7), ('', 1.3)])
@@ -95,6 +146,7 @@ def test_a_late_lift_is_reported_as_an_obstacle_and_at_last_fails_the_attempt(
     open_at, is_out, time
 ):
     access = lift(open_at, is_out)
+    access.heed(permit(lifts_in_use=('lift',)), before(2), 0)
     assert (
         first(lambda now: access.let(UP, before(2), 'lift', now).obstacle, ticks(50, 10)) == time
     )
@@ -109,6 +161,7 @@ def test_a_late_lift_is_reported_as_an_obstacle_and_at_last_fails_the_attempt(
 )
 def test_the_overdue_times_of_one_attempt_add_up(between, time):
     access = lift()
+    access.heed(permit(lifts_in_use=('lift',)), before(2), 0)
     access.let(UP, before(2), 'lift', 10)
     access.let(between, before(5), 'lift', 110)
     assert (
@@ -149,9 +202,9 @@ def test_a_body_is_led_out_of_a_failed_lift_and_out_of_a_closing_door(
 def test_a_body_in_a_failed_lift_arrives_wherever_that_opens():
     access = lift('', is_out=True)
     assert access.let(UP, before(0), '', 0).command == STANDS
-    for open_at, arrival in (('attic', ''), ('high', 'high')):
+    for now, open_at, arrival in ((0, '', ''), (5, 'attic', ''), (6, 'high', 'high')):
         access.status.lift_open_at['lift'] = open_at
-        assert access.arrival() == arrival
+        assert access.arrival('low', now) == arrival
 
 
 @pytest.mark.parametrize(

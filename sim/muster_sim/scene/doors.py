@@ -49,6 +49,7 @@ class Doors:
         self._leaves = tuple(world.leaf(door) for door in world.doors)
         self.opened: Array = np.array([float(door.is_open) for door in world.doors])
         self._wanted = self.opened.copy()
+        self._slide_s = np.array([door.opening_s or SLIDE_S for door in world.doors])
         self._automatic = [door.automatic for door in world.doors]
         self._held_s = {
             n: 0.0 for n, door in enumerate(world.doors) if door.automatic and door.is_open
@@ -115,7 +116,7 @@ class Doors:
         if np.array_equal(self.opened, self._wanted):
             return False
         before = self.opened >= PASSABLE
-        self.opened = np.minimum(self.opened + period_s / SLIDE_S, self._wanted)
+        self.opened = np.minimum(self.opened + period_s / self._slide_s, self._wanted)
         self._move()
         return not np.array_equal(before, self.opened >= PASSABLE)
 

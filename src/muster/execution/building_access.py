@@ -8,7 +8,8 @@ before them until they have. Two poses of the path on different levels are a lif
 team has leased the lift to this robot, the cabin is called, entered, sent and left. A body
 does not stay in a lift that is out of service, nor in the door of one that is not open for it.
 
-If a lift is overdue, the team takes another for two minutes, or the work goes back and waits.
+If a lift is overdue, the team takes another for two minutes. Without another route, the robot
+keeps its call for as long as the lift is healthy.
 
 A ride always ends at the level that it was going to, even if its task is changed or cancelled. The
 robot then walks out, and sets its load down outside the cabin. If the robot's pose jumps to over
@@ -27,11 +28,13 @@ from muster.core.coordinator.base.effects import GrantFloor, OfflinePermit
 from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
 from muster.core.progress.recovery import DEFAULT_TABLE, RecoveryTable, expected_s
+from muster.core.site.rules import SiteRules
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.abandoned_sessions import AbandonedSessions
-from muster.execution.building_status import BuildingStatus, Needs
+from muster.execution.building_status import SILENT, BuildingStatus, Needs
+from muster.execution.lift_journey import Journey
 from muster.execution.route_follower import steer
 from muster.execution.safeguards.dead_man import path_for_doors
 from muster.execution.safeguards.openings import (
@@ -69,7 +72,10 @@ class BuildingAccess:
         self._zones = zones
         self._doors = doors_of(world)
         self._cabins = cabins_of(world)
-        self._lifts = roadmap_of(world).rules.lifts if world.lifts else {}
+        self._ranks = {x: n for n, x in enumerate(world.levels_upwards())}
+        self._rules = roadmap_of(world).rules if self else SiteRules()
+        self._lifts = self._rules.lifts
+        self._journey = Journey()
         self._ride: tuple[str, str] | None = None
         """The lift that it is in, and where that is going. A ride outlasts its attempt."""
         self._waits: tuple[object, float, float] | None = None
@@ -144,14 +150,25 @@ class BuildingAccess:
         unheard = (door.name for door in self._doors if not self._is_open(door))
         return frozenset((*doors, *unheard, *lifts))
 
-    def arrival(self) -> str:
-        """The level at which a ride has just ended; otherwise empty."""
+    def arrival(self, own_level: str, now: float) -> str:
+        """The level at which a ride has just ended; otherwise empty.
+
+        Parameters
+        ----------
+        own_level : by the robot's driver, or else where the ride began.
+        """
         if self._ride is None:
+            self._journey = Journey()
             return ''
         lift, goal = self._ride
         level = self.status.lift_open_at.get(lift, '')
+        may_move = not level and self.status.doubt(lift, True) in ('', SILENT)
+        self._journey.follow(may_move, now)
         is_stop = any((one.lift, one.at.level) == (lift, level) for one in self._cabins)
         if level != goal and not (is_stop and lift in self.status.out_of_service):
+            return ''
+        floors = abs(self._ranks.get(level, 0) - self._ranks.get(own_level, 0))
+        if not self._journey.can_have_ended(floors * self._lifts[lift].travel_s, now):
             return ''
         self._ride, self._waits, self._lifts_s = None, None, 0.0
         return level
@@ -224,14 +241,15 @@ class BuildingAccess:
         why = '; '.join(filter(None, ('it is out of service' if is_out else '', doubt)))
         wait = Wait(WaitKind.LIFT if must_wait else WaitKind.DOOR, name, why)
         _, since, due_s = self._waits or (awaited, now, 0.0)
-        due_s = max(due_s, expected_s(wait, self._lifts))
+        due_s = max(due_s, expected_s(wait, self._rules))
         self._waits, waited_s = (awaited, since, due_s), now - since
         if doubt and waited_s > ALERT_S:
             self._alerted.add((name, must_wait))
         held = dataclasses.replace(step, command=Twist2D(), activity=f'riding {name} to {level}')
         if why or not self._ride:
             held = held.waiting(wait)
-        if must_wait and self._lifts_s + waited_s - due_s > table.lift.fail_s:
+        is_queued = not (why or self._ride or lift in self._lifts_in_use)
+        if must_wait and not is_queued and self._lifts_s + waited_s - due_s > table.lift.fail_s:
             self._waits, self._lifts_s = None, 0.0
             detail = f'{lift} has not opened at {level} in {waited_s:.0f} s: check its controller'
             if is_out:
@@ -241,7 +259,7 @@ class BuildingAccess:
             return dataclasses.replace(
                 held, outcome=Outcome.TASK_FAILED, detail=detail, trouble=Trouble.WAY_BLOCKED
             )
-        is_late = waited_s - expected_s(wait, self._lifts) > table.row(wait).reroute_s
+        is_late = waited_s - expected_s(wait, self._rules) > table.row(wait).reroute_s
         if must_wait and self._ride is None and (is_out or is_late):
             return dataclasses.replace(held, obstacle=self._entrance(lift, here))
         if not must_wait and shut is not None and is_late:
@@ -253,6 +271,8 @@ class BuildingAccess:
         level = self.status.lift_open_at.get(name) if is_lift else ''
         if level and not any((x.lift, x.at.level) == (name, level) for x in self._cabins):
             return f'it reports the level {level[:64]!r}, where the world file gives it no stop'
+        if self._ride == (name, level) and self._journey.is_too_short:
+            return f'it reports {level}, but was not shut for the time of the ride (`travel_s`)'
         return self.status.doubt(name, is_lift)
 
     def _entrance(self, lift: str, here: Pose2D) -> Pose2D:

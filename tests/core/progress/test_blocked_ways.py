@@ -93,7 +93,6 @@ def meets(watch, seconds, wait=(WaitKind.OBSTACLE,), at=9, goal=20, **fields):
         ((WaitKind.OBSTACLE,), '', 45, 10),
         ((WaitKind.OBSTACLE,), 'task', 26, 10),
         ((WaitKind.DOOR, 'door'), '', 60, 30),
-        ((WaitKind.LIFT, 'lift'), '', 100, 100),
         ((WaitKind.LIFT, 'lift', 'broken'), '', 30, 10),
     ],
 )
@@ -103,6 +102,14 @@ def test_a_barrier_is_found_after_a_wait_and_recognised_sooner(wait, crew, first
         assert [meets(watch, x, wait, crew=crew) for x in (seconds - 1, seconds)] == [False, True]
         assert [x.barrier for x in watch.answer().obstructions] == [CRATE]
         watch.now += 30
+
+
+def test_a_healthy_lift_is_no_barrier_even_where_one_is_known():
+    watch = before_crate()
+    assert not meets(watch, 10_000, (WaitKind.LIFT, 'lift'))
+    assert meets(watch, 30, (WaitKind.LIFT, 'lift', 'broken'))
+    watch.now += 30
+    assert not meets(watch, 10_000, (WaitKind.LIFT, 'lift'))
 
 
 def test_only_a_barrier_within_three_metres_holds_a_robot_up():

@@ -58,10 +58,10 @@ def test_a_team_file_with_a_wrong_table_is_refused(tmp_path, times, named):
 
 
 def test_only_a_working_lift_has_an_expected_time():
-    lifts = SLOW.roadmap().rules.lifts
-    assert expected_s(Wait(WaitKind.LIFT, 'lift'), lifts) == 204
+    rules = SLOW.roadmap().rules
+    assert expected_s(Wait(WaitKind.LIFT, 'lift'), rules) == 204
     for wait in (None, Wait(WaitKind.LIFT, 'lift', 'broken'), Wait(WaitKind.ZONE, 'lift')):
-        assert expected_s(wait, lifts) == 0
+        assert expected_s(wait, rules) == 0
 
 
 @pytest.mark.parametrize(('queued_s', 'alert_s'), [(0, 314), (500, 304)])

@@ -178,6 +178,8 @@ class Barriers:
     ) -> Barrier | None:
         """The barrier before which a robot waits, given the obstacles that it has reported.
         Meeting one begins a pause."""
+        if table.row(wait).give_back_s == math.inf:  # A new call would lose its turn at a lift.
+            return None
         # After turning from one late door or lift to another, a robot does not wait in full.
         row = table.building_fault if wait.blocked_by and len(reported) > 1 else table.row(wait)
         first_s, again_s = row.give_back_s, row.again_s
@@ -203,7 +205,7 @@ class Barriers:
         name = f'{_THINGS[wait.kind].format(wait.blocked_by)} near {roadmap.name_near(blocker.at)}'
         obstruction = Obstruction(name, Immobility.WAITING, (), barrier=blocker)
         direction = _direction(roadmap, blocker, point - walker.path[0])
-        again_s = table.row(Wait(wait.kind)).again_s + expected_s(wait, roadmap.rules.lifts)
+        again_s = table.row(Wait(wait.kind)).again_s + expected_s(wait, roadmap.rules)
         pause = FIRST_PAUSE_S, now + FIRST_PAUSE_S
         self.known.append(Barrier(obstruction, wait, point, direction, *pause, again_s))
         return self.known[-1]

@@ -238,7 +238,7 @@ class ProgressMonitor:
             return self._vehicles[robot][2]
         report = self._reports.get(robot)
         stall = (report and report.stall) or MOVING
-        if stall.cause is None and (due_s := expected_s(stall.wait, roadmap.rules.lifts)):
+        if stall.cause is None and (due_s := expected_s(stall.wait, roadmap.rules)):
             # The time in the queue for a lift is not held against that lift.
             seconds = max(0, int(min(stall.seconds, stall.waited_s + STALL_S) - due_s))
             return replace(stall, seconds=seconds, waited_s=seconds)

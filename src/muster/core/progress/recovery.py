@@ -4,9 +4,9 @@
 """The recovery table: what the team does about each root cause of a standstill, and when.
 
 The times are seconds by which a wait is overdue. A working lift is expected to take its longest
-journey, from `wait_s` and `travel_s` in the world file, both to come and for the ride. Work is
-expected to take twice its estimate, with an overrun of 20 to 120 s. Other waits count from their
-start.
+journey, from `wait_s` and `travel_s` in the world file, both to come and for the ride. A door
+is expected to take its `opening_s`, and work twice its estimate, with an overrun of 20 to 120 s.
+Other waits count from their start.
 
 A team file that changes the table is refused unless each time is at least 10 s, and the steps keep
 their order. `reroute_s` must be at least 4 s shorter than `give_back_s`. Both `give_back_s` and
@@ -21,7 +21,7 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from muster.core.site.rules import LiftShaft
+from muster.core.site.rules import SiteRules
 from muster.core.types import ConfigurationError
 from muster.core.waits import Wait, WaitKind
 
@@ -57,8 +57,9 @@ class RecoveryTable:
     """Something is sensed ahead, is reported, or resists a walk."""
     door: Recovery = Recovery(reroute_s=20, give_back_s=60, again_s=30, alert_s=30)
     """An automatic door stays shut."""
-    lift: Recovery = Recovery(reroute_s=20, give_back_s=100, again_s=100, alert_s=110, fail_s=120)
-    """A lift does not come, or its ride does not end."""
+    lift: Recovery = Recovery(reroute_s=20, again_s=100, alert_s=110, fail_s=120)
+    """A lift does not come, or its ride does not end. A robot keeps its call while the lift is
+    healthy, unless the team file gives a `give_back_s`."""
     building_fault: Recovery = Recovery(reroute_s=20, give_back_s=30, again_s=10, alert_s=30)
     """A door or a lift is out of service, or its state is not known."""
     teammate: Recovery = Recovery(reroute_s=10, give_back_s=20, alert_s=30)
@@ -105,7 +106,8 @@ class RecoveryTable:
             if cause not in rows:
                 raise ConfigurationError(f'{cause!r} is no cause; use one of {", ".join(rows)}')
             for step, seconds in times.items():
-                if step not in (steps := rows[cause].steps):
+                steps = [*rows[cause].steps, *['give_back_s'] * (cause == 'lift')]
+                if step not in steps:
                     raise ConfigurationError(f'{cause} has no {step!r}; use {", ".join(steps)}')
                 if not STALL_S <= seconds < math.inf:
                     remedy = f'give a finite time of at least {STALL_S:g} s'
@@ -131,11 +133,14 @@ class RecoveryTable:
         return self.other if wait.kind is WaitKind.ROUTE and wait.blocked_by else Recovery()
 
 
-def expected_s(wait: Wait | None, lifts: Mapping[str, LiftShaft]) -> float:
-    """[s] after which a wait is overdue: the longest journey of a working lift, and else 0."""
-    if wait is None or wait.kind is not WaitKind.LIFT or wait.detail:
+def expected_s(wait: Wait | None, rules: SiteRules) -> float:
+    """[s] after which a wait is overdue: a working door's opening time, a working lift's longest
+    journey, and else 0."""
+    if wait is None or wait.detail:
         return 0.0
-    lift = lifts.get(wait.blocked_by)
+    if wait.kind is WaitKind.DOOR:
+        return rules.opening_s.get(wait.blocked_by, 0.0)
+    lift = rules.lifts.get(wait.blocked_by) if wait.kind is WaitKind.LIFT else None
     return max(lift.ride_s(a, b) for a in lift.stops for b in lift.stops) if lift else 0.0
 
 

@@ -59,6 +59,8 @@ class SiteRules:
     """Areas and restrictions. They apply only while the conditions name them."""
     delays: Mapping[Arc, float] = field(default_factory=dict, compare=False)
     """[s/m] that the team's rule for people adds while nobody is there."""
+    opening_s: Mapping[str, float] = field(default_factory=dict, compare=False)
+    """[s] that each door takes to open, where the site states that."""
 
     def __bool__(self) -> bool:
         return bool(self.one_way or self.speed_limits or self.lifts)

@@ -190,13 +190,16 @@ class Door(Strict):
     has_controller: bool | None = None
     """`false` states that an automatic door opens by itself. Any other counts as shut until it is
     reported open."""
+    opening_s: float | None = Field(default=None, gt=0, le=600)
+    """[s] that a slow automatic door takes to open. Robots count it as late only after that."""
 
     @model_serializer(mode='wrap')
     def _without_unstated(self, serialize: SerializerFunctionWrapHandler) -> Any:
-        """Programs of release 0.3 refuse a door with a field that they do not know."""
+        """A site keeps its stored form and its hash while it states none of these fields."""
         fields = serialize(self)
-        if self.has_controller is None:
-            fields.pop('has_controller', None)
+        for name in ('has_controller', 'opening_s'):
+            if getattr(self, name) is None:
+                fields.pop(name, None)
         return fields
 
     @model_validator(mode='after')
@@ -385,7 +388,7 @@ class World(Strict):
             for a, b in limit.lanes:
                 for arc in ((a, b),) if limit.directed else ((a, b), (b, a)):
                     limits[arc] = min(limit.speed, limits.get(arc, math.inf))
-        upwards = sorted(self.levels, key=lambda name: self.levels[name].elevation)
+        upwards = self.levels_upwards()
         lifts = {
             name: LiftShaft(
                 {stop: upwards.index(self.pose_of(stop).level) for stop in lift.places},
@@ -396,7 +399,14 @@ class World(Strict):
             for name, lift in self.lifts.items()
         }
         first = self.level_of('')
-        return SiteRules(frozenset(self.one_way), limits, lifts, first, self.planning_speed)
+        opening_s = {door.name: door.opening_s for door in self.doors if door.opening_s}
+        return SiteRules(
+            frozenset(self.one_way), limits, lifts, first, self.planning_speed, opening_s=opening_s
+        )
+
+    def levels_upwards(self) -> list[str]:
+        """The names of the levels, from the lowest."""
+        return sorted(self.levels, key=lambda name: self.levels[name].elevation)
 
     def level_of(self, level: str) -> str:
         """A level's name, with '' replaced by the first; '' in a world without levels."""

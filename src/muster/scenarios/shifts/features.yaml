@@ -48,7 +48,7 @@ door:
     doors:
       - any:
           - {name: gate, lane: $corridor, width: 3, automatic: true, has_controller: true}
-          - {name: gate, lane: $corridor, width: 3, automatic: true, has_controller: true}
+          - {name: gate, lane: $corridor, width: 3, automatic: true, has_controller: true, opening_s: 5}
           - {name: gate, posts: [[2.7, -1.5], [2.7, 1.5]], level: ground, is_open: true}
 zone:
   shows: [CORRIDOR_USED]
@@ -405,3 +405,15 @@ requests amid trouble:  # They reach a robot just before or after it falls, fall
     - {at: {any: [5, 6.5, 7]}, request: $operation, robot: robot_1}
     - {at: {any: [6.5, 7, 7.5]}, request: $operation, robot: robot_1}
     - {at: {any: [7.5, 8.5, 10]}, request: $operation, robot: robot_1}
+slow lift:  # People share it, and its controller may show the goal before the doors have closed.
+  is_drawn_apart: true
+  needs: [lift]
+  share: 0.02
+  shows: [LIFT_USED]
+  events: [{at: 0, kind: slow_lift, lift: lift, busy_s: {any: [0, 8, 30]}, early_s: {any: [0, 4, 8]}}]
+bad gauge:  # A process that has just started believes its first reading.
+  is_drawn_apart: true
+  excludes: [kills, kill with a load, power loss, power cut, shutdown, requests amid trouble, inputs]
+  share: 0.1
+  shows: [false charges]
+  events: [{at: 9, kind: bad_gauge, robot: $robot, reading: {any: [0, 0, 1.06]}, seconds: {any: [1, 3]}}]

@@ -201,6 +201,15 @@ class ShiftRun(Rehearsal):
                     self.put_load(f'stock at {name}', team.terrain.world.pose_of(name))
             case Happening.LOAD_MOVED:
                 self.crew.take_load_from(arguments['robot'])
+            case Happening.SLOW_LIFT:
+                building, lift = team.terrain.building, arguments['lift']
+                building.busy_s[lift] = arguments['busy_s']
+                if arguments['early_s']:
+                    building.early_s[lift] = arguments['early_s']
+            case Happening.BAD_GAUGE:
+                team.bites['false charges'] += 1
+                battery = team.robots[arguments['robot']].body.battery
+                battery.misread(arguments['reading'], arguments['seconds'])
             case Happening.POWER_ON:
                 for robot in team.robots.values():
                     robot.boot()

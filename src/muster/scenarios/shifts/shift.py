@@ -36,6 +36,11 @@ class Happening(str, enum.Enum):
     """The fields of a `FleetFault`."""
     BUILDING_FAULT = 'building_fault'
     """`lift`, which is put out of service; without one, all controllers fall silent."""
+    SLOW_LIFT = 'slow_lift'
+    """`lift`, which from now on comes after `busy_s`, and shows a ride's goal `early_s` before its
+    doors close."""
+    BAD_GAUGE = 'bad_gauge'
+    """`robot`, whose battery shows `reading` for `seconds`."""
     CRATES = 'crates'
     """`lane`, across whose middle somebody leaves crates and tells nobody."""
     OTHER_LOADS = 'other_loads'

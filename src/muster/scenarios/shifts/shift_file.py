@@ -109,7 +109,7 @@ def _checked(shift: Shift, world: World, team: Team) -> Shift:
 
 def _check(event: Event, world: World, team: Team) -> None:
     given = event.arguments
-    is_about_robot = event.kind in (Happening.CARRIED, Happening.POWER_LOSS)
+    is_about_robot = event.kind in (Happening.CARRIED, Happening.POWER_LOSS, Happening.BAD_GAUGE)
     if 'robot' in given or is_about_robot:
         _require(given['robot'], team.member_names)
     match event.kind:
@@ -129,6 +129,11 @@ def _check(event: Event, world: World, team: Team) -> None:
                 _require(place, world.places)
         case Happening.BUILDING_FAULT:
             _require(given['lift'], ('', *world.lifts))
+        case Happening.SLOW_LIFT:
+            _require(given['lift'], world.lifts)
+            msgspec.convert((given['busy_s'], given['early_s']), tuple[float, float])
+        case Happening.BAD_GAUGE:
+            msgspec.convert((given['reading'], given['seconds']), tuple[float, float])
         case Happening.POWER_CUT:
             msgspec.convert(given['seconds'], float)
         case Happening.VEHICLE_FAULT:

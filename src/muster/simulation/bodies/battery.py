@@ -33,6 +33,9 @@ class Battery:
         self.capacity_j = capacity_j
         self.gauge_step, self.taper_above = 0.0, 1.0
         self.dead_docks: set[Pose2D] = set()
+        self.swaps = 0
+        self.false_reading: float | None = None
+        """What a faulty gauge shows at present."""
         self._agenda = agenda
         self._level = level
         self._idle_w = idle_w
@@ -48,15 +51,23 @@ class Battery:
     @property
     def reading(self) -> float:
         """[0..1] as the gauge shows it."""
+        if self.false_reading is not None:
+            return self.false_reading
         return in_steps(self.level, self.gauge_step)
 
     def imitate(self, gauge_step: float, taper_above: float) -> None:
         """Show the charge in steps, and take less power above some charge, as real packs do."""
         self.gauge_step, self.taper_above = gauge_step, taper_above
 
+    def misread(self, reading: float, seconds: float) -> None:
+        """Show a wrong charge for a while."""
+        self.false_reading = reading
+        self._agenda.after(seconds, lambda: setattr(self, 'false_reading', None))
+
     def swap(self, level: float) -> None:
         """Become another battery with this charge."""
         self._level, self._since = level, self._agenda.now
+        self.swaps += 1
 
     def draw(self, watts: float) -> None:
         """From now on, this much flows out; in, if negative."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 from functools import partial
+from typing import NamedTuple
 
 from muster.core.types import Pose2D, RobotId
 from muster.execution.building_status import BuildingStatus, Needs
@@ -23,6 +24,13 @@ HELD_S = 2.0
 HANDLE_M = 0.9
 """[m] from a door's leaf within which a robot can open it by hand."""
 TICK_S = 0.1
+
+
+class _Call(NamedTuple):
+    lift: str
+    level: str
+    since: float
+    is_ride: bool
 
 
 class Building:
@@ -51,6 +59,12 @@ class Building:
         """The controllers report nothing, though they still obey."""
         self.recalled: set[str] = set()
         """The lifts that are out of service, and take no calls."""
+        self._slide_s = {door.name: door.opening_s or SLIDE_S for door in world.doors}
+        self.busy_s: dict[str, float] = {}
+        """[s] for which a robot must keep its call, before each lift that people share comes."""
+        self.early_s: dict[str, float] = {}
+        """[s] for which each such lift shows the goal of a ride, before its doors close."""
+        self._calls: dict[RobotId, _Call] = {}
         self._agenda = agenda
         self._on_transfer = on_transfer
         self._on_door = on_door
@@ -73,6 +87,9 @@ class Building:
         status.expire(now)
         doors = {name: name not in self.shut for name in self.automatic}
         lifts = dict(zip(self._lift_names, self._lifts.open_at(), strict=True))
+        for call in self._calls.values():
+            if call.is_ride and call.lift in self.early_s and lifts[call.lift]:
+                lifts[call.lift] = call.level
         status.hear(doors, lifts, self.recalled)
         if self.supervisors is not None:
             status.door_sessions = self.supervisors.doors
@@ -85,11 +102,23 @@ class Building:
         for name in sorted(needs.doors):
             self._asked_at[name] = self._agenda.now
             self._slide_open(name)
-        if needs.lift not in self.recalled:
-            self._lifts.call(needs.lift, needs.level)
+        now, call = self._agenda.now, self._calls.pop(robot, None)
+        if needs.lift not in self._lift_names or needs.lift in self.recalled:
+            return
+        if call is None or call[:2] != (needs.lift, needs.level):
+            call = _Call(needs.lift, needs.level, now, bool(call and call.lift == needs.lift))
+        self._calls[robot] = call
+        if now - call.since >= (self.early_s if call.is_ride else self.busy_s).get(call.lift, 0.0):
+            self._lifts.call(call.lift, call.level)
+
+    def is_awaited(self, lift: str, needs: Needs) -> bool:
+        """Whether a robot calls a lift that is not yet open on that level."""
+        open_at = dict(zip(self._lift_names, self._lifts.open_at(), strict=True))
+        return needs.lift == lift and open_at.get(lift) != needs.level
 
     def lose(self, robot: RobotId) -> None:
         """Note that a robot's process has died."""
+        self._calls.pop(robot, None)
         if self.supervisors is not None:
             self.supervisors.lose(robot)
 
@@ -109,7 +138,7 @@ class Building:
     def _slide_open(self, name: str) -> None:
         if name in self.shut and name not in self.opening_doors:
             self.opening_doors.add(name)
-            self._agenda.after(SLIDE_S, partial(self._open, name))
+            self._agenda.after(self._slide_s[name], partial(self._open, name))
 
     def _open(self, name: str) -> None:
         self.opening_doors.remove(name)
@@ -122,7 +151,8 @@ class Building:
             self._on_transfer(transfer)
         kept = {one.door for one in self.supervisors.doors} if self.supervisors else ()
         for name, asked_at in list(self._asked_at.items()):
-            if self._agenda.now - asked_at > HELD_S and name not in kept:
+            is_due = self._agenda.now - asked_at > HELD_S and name not in self.opening_doors
+            if is_due and name not in kept:
                 del self._asked_at[name]
                 self.shut[name] = self._leaves[name]
                 self._on_door()

@@ -57,8 +57,7 @@ class Lifts:
     def __init__(self, site: World, laid_out: World | None = None) -> None:
         places = (laid_out or site).places
         self._lifts = site.lifts
-        upwards = sorted(site.levels, key=lambda name: site.levels[name].elevation)
-        self._ranks = {level: rank for rank, level in enumerate(upwards)}
+        self._ranks = {level: rank for rank, level in enumerate(site.levels_upwards())}
         self._cabins: dict[str, _Cabin] = {}
         for name, lift in site.lifts.items():
             flat = {site.pose_of(stop).level: places[stop] for stop in lift.places}

@@ -149,7 +149,7 @@ class Waiting:
 
     def is_stalled(self, now: float) -> bool:
         """Whether the body has made no progress for longer than its wait explains."""
-        usual_s = expected_s(self.wait, self._config.roadmap.rules.lifts)
+        usual_s = expected_s(self.wait, self._config.roadmap.rules)
         return self._headway.seconds(now) > usual_s + STALL_S
 
     @property
@@ -199,7 +199,7 @@ class Waiting:
         running.worked_s = 0.0 if goals else now - self._headway.aimed_at
         stalled_s = now - self._headway.since
         if running.is_charging:
-            overdue_s = stalled_s - expected_s(self.wait, self._config.roadmap.rules.lifts)
+            overdue_s = stalled_s - expected_s(self.wait, self._config.roadmap.rules)
             is_late = overdue_s > self._config.recovery.dock.reroute_s
             self._state.charging.is_stuck = is_late or running.blocker is not None
         return stalled_s
