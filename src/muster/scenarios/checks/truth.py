@@ -70,7 +70,8 @@ class Fact(enum.Enum):
     INPUT_FAILED = enum.auto()
     """An input has a fault. The robot is also `DEFECTIVE` once that has made it unfit."""
     DISPLACED = enum.auto()
-    """It was moved by hand, or has restarted at an origin. Nobody has told it where it is."""
+    """It was moved by hand, has restarted at an origin, or reads a wrong pose. Nobody has told it
+    where it is."""
     UNTRIED = enum.auto()
     """A vehicle has not driven since it was defective or stalled, so its state is not known."""
     OFF_THE_FLOOR = enum.auto()
@@ -331,6 +332,8 @@ class Truth:
         check = body.executor.pose_check if body.executor else None
         # A body that was carried off but doubts nothing has no excuse.
         is_carried_off = name in self.orders.taken_from and (not check or bool(check.problem))
+        is_misplaced = isinstance(body, KinematicBody) and body.odometry and body.odometry.offset
+        is_carried_off |= bool(is_misplaced and check and check.problem)
         is_carried_off |= name in self.orders.just_located  # Its doubt may have just ended.
         self.orders.just_located.discard(name)
         # Many faults of an input leave a robot able to work. The checker of I7 judges which.
