@@ -6,7 +6,9 @@
 import pytest
 
 from muster.core.types import Amend, Cancel, Pose2D, separation
+from muster.core.waits import WaitKind
 from muster.scenarios.play.rehearsal import Rehearsal
+from muster.simulation.bodies.building import Building
 from muster.simulation.bodies.lifts import Lifts
 
 from .test_rehearsal import GO, stage_in
@@ -98,10 +100,24 @@ def test_the_team_avoids_a_lift_that_does_not_come(tmp_path, monkeypatch, start,
 def test_a_task_waits_with_the_reason_when_no_lift_comes(tmp_path, monkeypatch, lifts):
     monkeypatch.setattr(Lifts, 'open_at', lambda self: ('',) * len(lifts))
     task = GO | {'stops': ['room_a_top'], 'retries': 0}
-    stage = stage_in(tmp_path, world=building(*lifts), tasks=[task], time_limit_s=600)
-    task = Watched(stage).run.ledger.tasks['task_0001']
-    assert (task.state.is_final, task.failures) == (False, 0)
-    assert any(f'cabin_{one}_ground' in task.detail for one in lifts)
+    stage = stage_in(tmp_path, world=building(*lifts), tasks=[task], time_limit_s=300)
+    seen = Watched(stage)
+    task, wait = seen.run.ledger.tasks['task_0001'], seen.body.executor.wait
+    assert (task.state.is_final, task.failures, task.attempt) == (False, 0, 1)
+    assert wait.kind is WaitKind.LIFT and wait.blocked_by in lifts
+
+
+def test_a_robot_between_two_busy_lifts_keeps_one_call_until_it_is_served(tmp_path, monkeypatch):
+    def start(self, *arguments, start=Building.__init__):
+        start(self, *arguments)
+        for name in 'ab':
+            self._lifts.call(name, 'top')
+            self.busy_s[name] = 170
+
+    monkeypatch.setattr(Building, '__init__', start)
+    task = GO | {'stops': ['room_a_top'], 'retries': 0}
+    seen = Watched(stage_in(tmp_path, world=building('a', 'b'), tasks=[task], time_limit_s=400))
+    assert (seen.result.violation, seen.levels) == ('', ['ground', 'top'])
 
 
 def test_a_parcel_can_be_delivered_right_beside_a_lift(tmp_path):
