@@ -34,7 +34,7 @@
       yaw_goal_tolerance: 0.2
     FollowPath:
       plugin: nav2_regulated_pure_pursuit_controller::RegulatedPurePursuitController
-      desired_linear_vel: 0.5
+      # The speed is left at its default of 0.5 m/s, because its name differs between releases.
       lookahead_dist: 0.6
       min_approach_linear_velocity: 0.1
       use_rotate_to_heading: true

@@ -12,7 +12,7 @@ A state is unknown for these causes.
   A stamp of zero is not checked. The controller's clock is compared only with itself, so a steady
   delay is not noticed.
 - Invalid: A door is listed as both open and shut, or as offline. A lift's level is missing or none
-  of its stops, or its motion is unknown.
+  of its stops.
 - Contradictory: Within 1.2 s it is reported open, shut and open again, or open on two levels. It
   counts again when its states have agreed for 2 s.
 

@@ -174,3 +174,9 @@ def test_an_order_whose_horizon_is_cut_has_no_action():
         orders.first_release(record(), state(), 'p0', pose(0)), lanes, route, 2, ('pick', ''), True
     )
     assert (len(made.nodes), made.action, made.is_for_work) == (1 + 2 + 64, None, False)
+
+
+@pytest.mark.parametrize(('action_id', 'is_refused'), [(PICK.id, True), ('other', False)])
+def test_a_refusal_may_name_only_the_action_of_an_order(action_id, is_refused):
+    error = VehicleError('INVALID_ORDER_ACTION', is_refusal=True, action_id=action_id)
+    assert bool(orders.refusal_of(WHOLE, unseen(error))) == is_refused

@@ -166,9 +166,7 @@ class RmfBuilding:
         is_moving = state.motion_state in (state.MOTION_UP, state.MOTION_DOWN)
         is_open = (is_ours or is_out) and state.door_state == state.DOOR_OPEN and not is_moving
         level = state.current_floor if is_open else ''
-        is_invalid = is_open and not (
-            level and (is_out or state.motion_state == state.MOTION_STOPPED)
-        )
+        is_invalid = is_open and not level
         is_in_service = state.current_mode in (state.MODE_HUMAN, state.MODE_AGV)
         out = [lift] if is_out else [] if is_in_service else None
         status.hear(

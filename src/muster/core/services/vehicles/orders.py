@@ -124,7 +124,10 @@ def status_of(order: Release, state: VehicleState) -> ActionStatus | None:
 def refusal_of(order: Release, state: VehicleState) -> str:
     """The vehicle's words for refusing an order; empty if it has none."""
     named = [one for one in state.errors if one.order_id == order.id]
-    errors = named or [x for x in state.errors if x.is_refusal and not (x.order_id or x.action_id)]
+    own = ('', order.action.id if order.action else '')
+    errors = named or [
+        x for x in state.errors if x.is_refusal and not x.order_id and x.action_id in own
+    ]
     return errors[-1].words if errors else ''
 
 
