@@ -105,7 +105,6 @@ class Feature(enum.IntFlag):
     REACH = enum.auto()
     """`StationConfig.reach`, `SetFloor.in_reach`, `Step.may_stay`, `Access.containers` and
     `LedgerState.containers`."""
-    """`StationConfig.reach`, `SetFloor.in_reach`, `Step.may_stay` and `Access.containers`."""
     KEPT_DATES = enum.auto()
     """A deadline that was given as a date stays, even if a correction of team time passes it."""
 
