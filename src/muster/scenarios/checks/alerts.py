@@ -224,7 +224,8 @@ class Alerts:
     def _is_in(self, robot: RobotId, condition: Condition, wait: Wait | None) -> bool:
         true = {one for name, one in self._waits.true_at if name == robot}
         if condition is Condition.WAITING and wait and robot in self._truth.bodies:
-            is_stalled = self._truth.held(robot, Fact.STALLED)  # A short wait falls between looks.
+            # A short wait falls between looks, as does one that the robot's death has ended.
+            is_stalled = self._truth.held(robot, Fact.STALLED, Fact.SILENT)
             is_true_now = is_stalled and bool(self._causes.of_robot(robot, wait))
             return wait.after(None, 0.0) in true or is_true_now
         if condition is Condition.STOPPED and self._truth.held(robot, Fact.STOP_UNDELIVERED):
