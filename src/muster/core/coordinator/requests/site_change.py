@@ -16,12 +16,12 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.sites import SitePrepared, is_behind
 from muster.core.coordinator.planning.site_rules import objections_of_rules
 from muster.core.coordinator.requests.intake import objections_to_places
+from muster.core.coordinator.requests.site_floor import FloorChange
 from muster.core.ledger.commands import SetSite
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.sites import changed_meanwhile
 from muster.core.missions import step_spec
 from muster.core.site.renames import find_renames, rename_flaws, renamed_spec
-from muster.core.site.rules import lane
 from muster.core.types import (
     TEAM,
     Amend,
@@ -117,12 +117,10 @@ def _conflicts(
             yield f'{name} is a station; keep that place, or first remove it from the team file'
         if station.group in new.roadmap.places:
             yield f'{station.group} is a group of stations; give the place another name'
-    for a, b in sorted(ledger.closed_lanes & old.roadmap.lanes):
-        if lane(renames.get(a, a), renames.get(b, b)) not in new.roadmap.lanes:
-            yield (
-                f'the lane {a} to {b} is closed, and the new file does not have it; keep the '
-                'lane, or open it first'
-            )
+    change = FloorChange(old, new, renames)
+    yield from change.moved_closures(ledger)
+    if not is_behind(old, ledger):  # An older file says nothing of where things are now.
+        yield from change.conflicts(ledger, poses)
     former = ledger.duty.sites.former_names if ledger.duty.sites is not None else {}
     for robot, name in old.home_places.items():
         name = former.get(name, name)
