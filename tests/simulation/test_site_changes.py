@@ -114,7 +114,8 @@ def test_a_rename_stops_no_attempt_and_keeps_a_lane_closed(squads):
     assert [step.stops[0].place for step in task.spec.steps] == ['lobby', 'ward_7']
     assert (task.state, task.attempt) == (TaskState.DONE, 1)
     assert run.ledger.closed_lanes == {('lobby', 'ward_7')}
-    assert max(one['r0'][0].y for one in seen.values()) > 7
+    # Near a closure the traffic controller leads it, and may use the rows beside the far lane.
+    assert min(at.y for one in seen.values() if 14 < (at := one['r0'][0]).x < 16) > 5
     assert run.bites['alerts: unknown_work'] == run.bites['alerts: files_differ'] == 0
 
 

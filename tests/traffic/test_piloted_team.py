@@ -124,15 +124,19 @@ def test_a_forbidden_detour_gives_way_to_an_allowed_route(tmp_path, pilots, rule
     assert eastward_m(pilots[0], 2) > 5
 
 
-@pytest.mark.parametrize('rule', ['one_way', 'closed'])
-def test_a_pilot_that_hides_its_plan_is_stopped_in_the_forbidden_lane(tmp_path, pilots, rule):
+@pytest.mark.parametrize(
+    ('rule', 'most_m'), [('one_way', 1.5), ('closed', 0.3)], ids=['one_way', 'closed']
+)
+def test_a_pilot_that_hides_its_plan_is_stopped_in_the_forbidden_lane(
+    tmp_path, pilots, rule, most_m
+):
     site = barred_ladder(tmp_path, pilots, 3, rule)
     pilots[0].shows_plan = False
     site.run.robots['r0'].body.executor.guard = None  # held floor would stop it sooner
     site.submit('e0')
-    site.until(lambda: eastward_m(pilots[0], 1) > 0.1, 30)
+    site.until(lambda: site.pose('r0').y > 3.5 and site.pose('r0').x > 1.1, 30)
     site.run.agenda.run(site.run.agenda.now + 90)
-    assert max(at.x - 1 for at in pilots[0].track if abs(at.y - 4) < 1) < 1.5
+    assert max(at.x - 1 for at in pilots[0].track if abs(at.y - 4) < 1) < most_m
 
 
 def test_without_an_allowed_route_the_task_fails_and_the_robot_stays(tmp_path, pilots):

@@ -117,10 +117,11 @@ class PilotedRoute:
         """Keep `_route` at the waypoints that are left."""
         here, known = body.pose, body.conditions
         conditions = RouteConditions(
-            known.closed.union(self._shut_doors(body).values()),
+            known.closed,
             (*known.blockers, *self._blockers.values()),
             known.delays,
             known.rules,
+            frozenset(self._shut_doors(body).values()),
         )
         situation = (here.level, conditions, body.is_led)
         self._was_led |= body.is_led

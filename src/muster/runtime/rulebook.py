@@ -44,7 +44,12 @@ def rulebook_of(world: Any, site: SiteRules, clearance: Clearance) -> Rulebook:
     areas = [replace(one, clearing_s=clearing_s.get(one.name, 0.0)) for one in areas]
     restrictions = (_restriction(world, name, clearance) for name in world.restrictions)
     lifts = (_without_radio(world, name) for name, one in world.lifts.items() if one.no_radio)
-    return Rulebook([*areas, *lifts, *restrictions], partial(narrow_rule, world, clearance))
+    return Rulebook(
+        [*areas, *lifts, *restrictions],
+        partial(narrow_rule, world, clearance),
+        {name: world.pose_of(name) for name in world.places},
+        {lane(a, b) for a, b in world.lanes if a != b},
+    )
 
 
 def _without_radio(world: Any, name: str) -> Rule:

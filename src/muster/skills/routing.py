@@ -74,8 +74,7 @@ class Router:
 
     def heed(self, conditions: RouteConditions) -> None:
         """Honour these closed and blocked lanes, areas and restrictions from now on."""
-        closed = conditions.closed | self._behind_doors
-        self._roadmap.set_conditions(structs.replace(conditions, closed=closed))
+        self._roadmap.set_conditions(structs.replace(conditions, shut=self._behind_doors))
 
     def floor_at(self, pose: Pose2D) -> Floor:
         """Of the pose's level."""

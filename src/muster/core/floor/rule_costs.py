@@ -105,7 +105,8 @@ class RuleCosts:
         return bool(least_m >= min(self._radius_cm / 100 + LEAST_GAP_M, *ends_m) - TOLERANCE_M)
 
     def _unpack(self, rules: bytes) -> Obeyed:
-        return Obeyed(self._graph.rulebook.unpacked(rules, self._radius_cm), self._body_m, 0.0)
+        unpacked = self._graph.rulebook.unpacked(rules, self._radius_cm, self._body_m)
+        return Obeyed(unpacked, self._body_m, 0.0)
 
     def _forbidden_spots(self, rules: bytes) -> Ints:
         spots = [spot for rule in self._obeyed(rules).forbidding for spot in self._spots(rule)]

@@ -6,7 +6,8 @@
 A pose joins at the nearest lanes that no wall hides from it, anywhere along them. From there it
 may go to either end of the lane that the lane's direction allows. A robot on a closed lane leaves
 by the nearer end; one that faces a blocker may back out against the direction. Areas and
-restrictions apply exactly where they are, so the rest of a lane stays in use.
+restrictions apply exactly where they are, so the rest of a lane stays in use. The floor of a
+closed lane is such an area, and a robot beside it walks along it to the nearer end.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from typing import NamedTuple
 import numpy as np
 
 from muster.core.site.graph import SAME_M, LaneGraph, Projection
-from muster.core.site.local_rules import Obeyed
+from muster.core.site.local_rules import SLACK_M, USUAL_BODY_M, Obeyed
 from muster.core.site.pose_cache import PoseCache
 from muster.core.site.rules import IsClear, Penalty, RouteConditions, lane
 from muster.core.types import Pose2D
@@ -39,6 +40,8 @@ CORNER_M = 0.35
 """[m] of clearance without which a route does not cut the corner between a pose and its lane."""
 ASIDE_M = 1.25
 """[m] from a lane within which the traffic controller has its first row of spots."""
+COVERS_M = 0.1
+"""[m] beyond a body's reach from a closed lane within which it may use that lane to leave."""
 
 
 class Link(NamedTuple):
@@ -81,9 +84,16 @@ class Access:
         self._access_m = access_m
         self._is_clear = is_clear
         in_force = conditions.rules
-        rules = graph.rules.local.named(in_force.names)
-        self.obeyed = Obeyed(rules, in_force.body_m, graph.rules.speed)
-        closed = conditions.closed.union(*(rule.lanes for rule in rules))
+        named = graph.rules.local.named(in_force.names)
+        closures = graph.rules.local.closures(conditions.closed, in_force.body_m)
+        rules = [*named, *closures]
+        self.named, self.closures, self.obeyed = (
+            Obeyed(one, in_force.body_m, graph.rules.speed) for one in (named, closures, rules)
+        )
+        """The areas and restrictions, the floor of the closed lanes, and both."""
+        self._body_m = max(in_force.body_m, USUAL_BODY_M)
+        self._with_floor = {graph.segment_of[one] for one in conditions.closed if closures}
+        closed = conditions.closed.union(conditions.shut, *(rule.lanes for rule in rules))
         self._closed = {graph.segment_of[one] for one in closed if one in graph.segment_of}
         self.factors = graph.factors.copy() if conditions.delays else graph.factors
         """As `LaneGraph.factors`, with each delay spread over its lane."""
@@ -277,6 +287,32 @@ class Access:
                 yield link._replace(cost=link.cost + straight_m, is_straight=True)
             elif by_foot_m < math.inf:
                 yield link._replace(cost=link.cost + by_foot_m, is_straight=False)
+            elif self._with_floor and link.foot is not None:
+                yield from self._beside_closure(link, link.foot, pose, is_start)
+
+    def _beside_closure(
+        self, link: Link, foot: Pose2D, pose: Pose2D, is_start: bool
+    ) -> Iterator[Link]:
+        """Yield the link that keeps beside a closed lane up to its end. Where walls leave no room
+        for that, a body that covers the lane already may leave along it."""
+        graph, place, order = self._graph, self._graph.poses[link.place], 1 if is_start else -1
+        if not any(x.foot == foot and x.segment in self._with_floor for x in self.spots(pose)):
+            return
+        offset = graph.gap(pose, foot)
+        share = min(1.0, (self._body_m + SLACK_M + COVERS_M) / max(offset, SAME_M))
+        x, y = place.x + share * (pose.x - foot.x), place.y + share * (pose.y - foot.y)
+        corner = Pose2D(x, y, 0.0, foot.level)
+        rules_m = self.rules_m(*(pose, corner, place)[::order])
+        is_clear = self._is_clear(pose, corner, 0.2) and self._is_clear(corner, place, 0.2)
+        if is_clear and rules_m < math.inf:
+            yield Link(link.place, link.cost + share * offset + rules_m, corner, False)
+        elif is_start and offset < self._body_m + COVERS_M and self._allows(pose, foot, place):
+            yield link._replace(is_straight=False)
+
+    def _allows(self, *way: Pose2D) -> bool:
+        """Whether the areas and restrictions allow a walk, whatever lanes are closed."""
+        line = [complex(at.x, at.y) for at in way]
+        return not self.named.against(self._graph.level_of(way[0]), line)
 
     def _find_spots(self, pose: Pose2D) -> list[Projection]:
         near = self._graph.near(pose, min(ON_LANE_M, self._access_m))
@@ -306,7 +342,11 @@ class Access:
                 continue
             if seen_from is None or (
                 self._is_clear(seen_from, spot.foot, margin)
-                and self.rules_m(seen_from, spot.foot) < math.inf
+                and (
+                    self._allows(seen_from, spot.foot)
+                    if spot.segment in self._with_floor
+                    else self.rules_m(seen_from, spot.foot) < math.inf
+                )
             ):
                 others.append(spot)
                 chosen.append(spot)

@@ -4,7 +4,8 @@
 """Keep-out areas, slow areas and restrictions: when they apply, to whom, and what they cost.
 
 A restriction is a keep-out area for the robots that it does not admit, so routes, planned moves
-and the executor all judge a walk by `Rule.extra_m` or by the regions themselves.
+and the executor all judge a walk by `Rule.extra_m` or by the regions themselves. The floor of a
+closed lane is one too.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from functools import lru_cache
 import msgspec
 import numpy as np
 
+from muster.core.site.closures import KEEP_M, closed_floor
 from muster.core.site.regions import TOLERANCE_M, Floats, Points, Region
 from muster.core.site.sizes import (
     FITS_ANY_SITE_M,
@@ -28,7 +30,7 @@ from muster.core.site.sizes import (
     whole_cm,
 )
 from muster.core.site.sizes import WIDTH as WIDTH
-from muster.core.types import RobotId, RobotProfile
+from muster.core.types import Pose2D, RobotId, RobotProfile
 
 CENTRE_M = 0.15
 """[m] that a robot's centre keeps from the floor of a restriction. Its body may reach over it."""
@@ -40,6 +42,10 @@ ESCAPE_FACTOR = 3.0
 """What a metre on forbidden floor adds to a route, so that a robot leaves it by a short way."""
 RADIO_MARGIN_M = 0.45
 """[m] from an area without radio within which a robot may have none either."""
+USUAL_BODY_M = 0.3
+"""[m] for which the floor of a closed lane is laid out, unless a body is larger."""
+LANE_BYTES, MOST_LANES = 3, 1000
+"""Of the number of a closed lane in a message, and how many of those fit into one."""
 
 NextCron = Callable[[str, str, float], float]
 
@@ -79,7 +85,7 @@ class Rule:
     """[m/s] on its floor; 0 where that is forbidden."""
     period: Period = Period()
     lanes: frozenset[tuple[str, str]] = frozenset()
-    """Those of a restriction, which are closed to the robots that it does not admit."""
+    """Those of a closure, or of a restriction: closed to the robots that it does not admit."""
     requires: tuple[str, ...] = ()
     max_width_m: float = math.inf
     description: str = ''
@@ -138,6 +144,13 @@ class Rule:
         return np.where(approaches, np.inf, ESCAPE_FACTOR * within_m)
 
 
+class Closure(Rule):
+    """The floor of a closed lane, for bodies of one size."""
+
+    def keep_m(self, body_m: float) -> float:
+        return KEEP_M
+
+
 def in_words(rules: Iterable[Rule]) -> str:
     """Some rules as operators are told of them."""
     return ' and '.join(dict.fromkeys(rule.words for rule in rules))
@@ -158,12 +171,20 @@ class Rulebook:
     ----------
     narrow : gives the restriction for bodies of some radius [cm], which do not fit everywhere. It
         is not among `restrictions`, and a book with no other rule is false.
+    places, lanes : of the site, which give each closed lane its floor.
     """
 
     def __init__(
-        self, rules: Sequence[Rule] = (), narrow: Callable[[int], Rule | None] = lambda cm: None
+        self,
+        rules: Sequence[Rule] = (),
+        narrow: Callable[[int], Rule | None] = lambda cm: None,
+        places: Mapping[str, Pose2D] | None = None,
+        lanes: Iterable[tuple[str, str]] = (),
     ) -> None:
         self._narrow = narrow
+        self._places, self._lanes = places or {}, sorted(lanes)
+        self._lane_numbers = {ends: number for number, ends in enumerate(self._lanes)}
+        self._closure = lru_cache(1024)(self._close)
         self._rules = tuple(sorted(rules, key=lambda rule: rule.name))
         self.restrictions = tuple(rule for rule in self._rules if rule.is_restriction)
         self.areas = tuple(rule for rule in self._rules if not rule.is_restriction)
@@ -195,6 +216,25 @@ class Rulebook:
             groups = [group for group in groups if group not in near]
             groups.append([*itertools.chain(*near), rule])
         return [*(self._joined(tuple(group)) for group in groups), *others]
+
+    def closures(self, closed: Iterable[tuple[str, str]], body_m: float) -> list[Rule]:
+        """Return the floor of some closed lanes for a body of some size [m]."""
+        body_m = round(max(body_m, USUAL_BODY_M), 2)
+        known = sorted(ends for ends in closed if ends in self._lane_numbers)
+        return [rule for ends in known if (rule := self._closure(ends, body_m)) is not None]
+
+    def _close(self, ends: tuple[str, str], body_m: float) -> Closure | None:
+        def point(name: str) -> complex:
+            return complex(self._places[name].x, self._places[name].y)
+
+        ways = (way for one in self._lanes if one != ends for way in (one, one[::-1]))
+        branches = [(point(end), point(far)) for end, far in ways if end in ends]
+        region = closed_floor(point(ends[0]), point(ends[1]), branches, body_m, SLACK_M)
+        if region is None:
+            return None
+        words = f'the closed lane between {ends[0]} and {ends[1]}'
+        regions = {self._places[ends[0]].level: region}
+        return Closure(words, regions, lanes=frozenset([ends]), description=words)
 
     def without_radio_at(self, level: str, at: complex, margin_m: float) -> Rule | None:
         """Return an area or lift without radio that is within a distance of a point."""
@@ -241,17 +281,25 @@ class Rulebook:
         names = self.refusing(capabilities, quantities, radius_m)
         return names | self.too_narrow(quantities, radius_m)
 
-    def packed(self, names: Collection[str]) -> bytes:
-        """Names as one bit for each rule, for messages; empty for none."""
+    def packed(self, names: Collection[str], closed: Iterable[tuple[str, str]] = ()) -> bytes:
+        """Names as one bit for each rule, and then the numbers of closed lanes, for messages;
+        empty for none."""
         bits = sum(1 << n for n, rule in enumerate(self._rules) if rule.name in names)
         bits |= any(name.startswith(TOO_WIDE) for name in names) << len(self._rules)
-        return bits.to_bytes((bits.bit_length() + 7) // 8, 'little')
+        numbers = sorted(self._lane_numbers[x] for x in closed if x in self._lane_numbers)
+        size = len(self._rules) // 8 + 1 if numbers else (bits.bit_length() + 7) // 8
+        lanes = b''.join(number.to_bytes(LANE_BYTES, 'little') for number in numbers[:MOST_LANES])
+        return bits.to_bytes(size, 'little') + lanes
 
-    def unpacked(self, packed: bytes, radius_cm: int = 0) -> list[Rule]:
+    def unpacked(self, packed: bytes, radius_cm: int = 0, body_m: float = 0.0) -> list[Rule]:
         """The rules that `packed` stands for, for a body of some radius."""
         bits = int.from_bytes(packed, 'little')
         names = [*(rule.name for rule in self._rules), too_wide(radius_cm)]
-        return self.named([name for n, name in enumerate(names) if bits >> n & 1])
+        rules = self.named([name for n, name in enumerate(names) if bits >> n & 1])
+        firsts = range(len(self._rules) // 8 + 1, len(packed), LANE_BYTES)
+        numbers = {int.from_bytes(packed[n : n + LANE_BYTES], 'little') for n in firsts}
+        closed = (self._lanes[number] for number in numbers if number < len(self._lanes))
+        return [*rules, *self.closures(closed, body_m)]
 
 
 def _adjoin(one: Rule, other: Rule) -> bool:

@@ -5,9 +5,9 @@
 
 Distances are what bids are made of, so they must be cheap, and the same to the last bit on every
 robot, whatever it has seen before. They are in metres at full speed: a slow lane or a lift ride
-counts as the distance that a robot would walk in the same time. A closed lane is never used. A
-lane with a blocker is used only when no other route exists, however long that one is. Areas and
-restrictions apply as far as the conditions name them.
+counts as the distance that a robot would walk in the same time. No route uses or crosses a closed
+lane. A lane with a blocker is used only when no other route exists, however long that one is.
+Areas and restrictions apply as far as the conditions name them.
 """
 
 from __future__ import annotations
@@ -117,7 +117,8 @@ class Roadmap:
     @property
     def closed(self) -> frozenset[Lane]:
         """Lanes on which nobody can walk at the moment."""
-        return self.conditions.closed
+        closed, shut = self.conditions.closed, self.conditions.shut
+        return closed | shut if shut else closed
 
     def close(self, a: str, b: str) -> None:
         """Take a lane out; ValueError when there is no such lane."""
@@ -137,7 +138,8 @@ class Roadmap:
         """Have exactly these closed lanes and blockers. Lanes that this roadmap does not have are
         ignored: they may be of a world file that has changed since."""
         closed = frozenset(lane(a, b) for a, b in conditions.closed) & self.lanes
-        conditions = msgspec.structs.replace(conditions, closed=closed)
+        shut = frozenset(lane(a, b) for a, b in conditions.shut) & self.lanes
+        conditions = msgspec.structs.replace(conditions, closed=closed, shut=shut)
         if conditions == self.conditions:
             return
         self.version += 1
@@ -244,13 +246,14 @@ class Roadmap:
     def rules_against(self, poses: Sequence[Pose2D]) -> list[Rule]:
         """The areas and restrictions that leave no way through some poses in turn: those on the
         best route without them. Empty if there is a way, or if there is none without them."""
-        obeyed = self._access.obeyed
+        obeyed = self._access.named
         for start, goal in itertools.pairwise(poses) if obeyed.forbidding else ():
             if found := obeyed.near(self._graph.level_of(goal), [complex(goal.x, goal.y)]):
                 return found
             if math.isfinite(self.distance(start, goal)):
                 continue
-            route = self.with_rules(InForce()).route(start, goal)
+            body_m = self.conditions.rules.body_m if self.closed else 0.0
+            route = self.with_rules(InForce(body_m=body_m)).route(start, goal)
             for a, b in itertools.pairwise((start, *route)):
                 level, line = self._graph.level_of(b), [complex(a.x, a.y), complex(b.x, b.y)]
                 is_ride = level != self._graph.level_of(a)
@@ -258,6 +261,12 @@ class Roadmap:
             if route:
                 return list(dict.fromkeys(found)) or obeyed.forbidding
         return []
+
+    def closures_against(self, start: Pose2D, goal: Pose2D) -> list[Lane]:
+        """Return the closed lanes onto whose floor a straight walk on one level leads."""
+        line = [complex(start.x, start.y), complex(goal.x, goal.y)]
+        rules = self._access.closures.against(self._graph.level_of(goal), line)
+        return [ends for rule in rules for ends in rule.lanes]
 
     def circuits(self) -> list[set[str]]:
         """The sets of places between which robots can go both ways under the present conditions.

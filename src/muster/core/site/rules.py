@@ -70,12 +70,14 @@ class RouteConditions(msgspec.Struct, frozen=True):
     """What the team currently knows about its lanes."""
 
     closed: frozenset[Lane] = frozenset()
-    """Never used."""
+    """Never used, and their floor is forbidden."""
     blockers: tuple[Blocker, ...] = ()
     """Passed only when there is no other route."""
     delays: tuple[Delay, ...] = ()
     rules: InForce = InForce()
     """The areas and restrictions to obey."""
+    shut: frozenset[Lane] = frozenset()
+    """Lanes through a shut door. They are never used either, but a body may stand on them."""
 
 
 class Penalty(NamedTuple):

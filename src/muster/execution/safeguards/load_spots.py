@@ -78,7 +78,8 @@ class LoadSpots:
         for on, a, b, radius_m in self._openings:
             if on == level and to_segment(here, a, b) < radius_m + clear_m:
                 return False
-        for rule in self._roadmap.rules.local.named(conditions.rules.names):
+        book, rules = self._roadmap.rules.local, conditions.rules
+        for rule in (*book.named(rules.names), *book.closures(conditions.closed, rules.body_m)):
             region = None if rule.speed or rule.is_restriction else rule.regions.get(level)
             if region is not None and region.distance(here) < AREA_M + spare_m:
                 return False

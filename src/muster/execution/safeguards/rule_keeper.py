@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Holds a body to the site's areas and restrictions, whatever commands it.
+"""Holds a body to the site's areas, restrictions and closed lanes, whatever commands it.
 
 A body that is on forbidden floor when a rule begins, or is put there, may walk freely until it has
 left that floor. Walls may bar the nearest way out, so no direction is prescribed.
@@ -29,8 +29,9 @@ from dataclasses import replace
 from msgspec import structs
 
 from muster.core.coordinator.execution.right_of_way import way_out_of
+from muster.core.coordinator.planning.blocked_routes import closed_between, wait_for_lane
 from muster.core.floor.config import FloorConfig
-from muster.core.site.local_rules import InForce, Rule, Rulebook, in_words
+from muster.core.site.local_rules import Closure, InForce, Rule, Rulebook, in_words
 from muster.core.site.regions import TOLERANCE_M, Region
 from muster.core.site.rules import RouteConditions
 from muster.core.site.sizes import excess_m
@@ -78,14 +79,18 @@ class RuleKeeper:
 
     def heed(self, conditions: RouteConditions, here: Pose2D, now: float) -> None:
         """Take the rules that the coordinator has told, and note which have caught the body."""
-        before, self._conditions = self._conditions.rules, conditions
+        before, self._conditions = self._conditions, conditions
+        if self._roadmap is None and conditions.closed:
+            self._roadmap = roadmap_of(self._world)
         if self._roadmap is None:
             return
-        self._has_changed = conditions.rules != before
+        self._has_changed = (conditions.rules, conditions.closed) != (before.rules, before.closed)
         self._level = self._world.level_of(here.level)
         if self._has_changed:
             book, names = self._roadmap.rules.local, conditions.rules.names
-            self._rules, self.packed = book.named(names), book.packed(names)
+            closures = book.closures(conditions.closed, self._body.apart_m / 2)
+            self._rules = [*book.named(names), *closures]
+            self.packed = book.packed(names, conditions.closed)
             self._began_at = {x.name: self._began_at.get(x.name, now) for x in self._rules}
         at, leaving = complex(here.x, here.y), set()
         for rule, region, keep_m in self._near([at], LEFT_M):
@@ -134,11 +139,13 @@ class RuleKeeper:
                 return replace(step, command=command)
         assert rule is not None
         wait = Wait(WaitKind.AREA, rule.words, 'the robot may not')
+        if isinstance(rule, Closure):
+            wait = wait_for_lane(*rule.lanes)
         return replace(step, command=Twist2D(wz=wish.wz)).waiting(wait)
 
     def judge(self, step: SkillStep, execution: Execution, here: Pose2D) -> SkillStep:
         """End an attempt that the rules leave no way for. It uses no retry, so its task waits."""
-        if self._roadmap is None or not self._rules:
+        if self._roadmap is None or not (self._rules or self._conditions.closed):
             return step
         has_failed = step.outcome is Outcome.TASK_FAILED and step.trouble in OF_THE_WAY
         stops = [at for at in map(self._roadmap.pose_of, execution.spec.stops) if at is not None]
@@ -152,10 +159,12 @@ class RuleKeeper:
         if not stops:
             return step
         self._roadmap.set_conditions(self.for_skill(execution.task_id))
-        rules = self._roadmap.rules_against((here, *stops))
-        if not rules:
+        if rules := self._roadmap.rules_against((here, *stops)):
+            detail = f'its way is barred by {in_words(rules)}'
+        elif closed := closed_between(self._roadmap, (here, *stops)):
+            detail = wait_for_lane(closed[0]).detail
+        else:
             return step
-        detail = f'its way is barred by {in_words(rules)}'
         if has_failed:
             return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
         execution.stop_reason = execution.stop_reason or detail

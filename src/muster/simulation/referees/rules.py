@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Checks the true poses of bodies against the areas and restrictions of their world file.
+"""Checks the true poses of bodies against closed lanes, and their world's areas and restrictions.
 
 It shares no code with what enforces the rules: it reads the file's entries, and has its own
 geometry and its own calendar, for the daily schedules in UTC that generated sites have.
@@ -14,7 +14,7 @@ import itertools
 import math
 import re
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.types import Pose2D, Request, RobotId, SetTime, separation
@@ -35,6 +35,8 @@ ON_LANE_M, FROM_ENDS_M = 0.3, 0.6
 """[m] from a lane within which a body is on it, unless it is that near to one of its ends."""
 BESIDE_M = 2.5
 IN_CABIN_M = 0.6
+LANE_END_M = 0.5
+"""[m] from each end of a closed lane within which a body may cover it."""
 DAY_S = 86400.0
 
 
@@ -50,6 +52,8 @@ class RuleChecker(Checker):
         self._caught: set[tuple[RobotId, str]] = set()
         self._inside: set[tuple[RobotId, str]] = set()
         """The way out of one area may lead through the next."""
+        self._closed_at: dict[RobotId, dict[tuple[str, str], float]] = {}
+        """Since when each robot has known of each closed lane."""
         self._changed_at, self._is_time_set = -math.inf, False
         run.agenda.after(0.0, self._look)
 
@@ -65,7 +69,8 @@ class RuleChecker(Checker):
         if sites and (world := run.worlds[sites.current.file.sha256]) is not self._world:
             self._world, self._changed_at = world, run.agenda.now
             self._inside.clear()
-        if not (self._world.areas or self._world.restrictions):
+        if not (self._world.areas or self._world.restrictions or run.ledger.closed_lanes):
+            self._closed_at.clear()
             return
         for robot, body in run.terrain.bodies.items():
             at, machine = body.pose, run.robots[robot].coordinator if robot in run.robots else None
@@ -78,6 +83,8 @@ class RuleChecker(Checker):
             for name, rule in self._world.restrictions.items() if robot in self._bodies else ():
                 if not admits(rule, run.robots[robot].config):
                     self._judge_restriction(robot, at, name)
+            if robot in self._bodies:
+                self._judge_closures(robot, at, machine.ledger.closed_lanes if machine else ())
             self._before[robot] = at
 
     def _judge_area(self, robot: RobotId, at: Pose2D, name: str, area: Area) -> None:
@@ -109,6 +116,24 @@ class RuleChecker(Checker):
             size and metres < size.radius_m - max(size.pose_error_m, run.pose_error_m)
         ):
             self._fail(robot, at, f'walks into the keep-out area {name}')
+
+    def _judge_closures(
+        self, robot: RobotId, at: Pose2D, closed: Collection[tuple[str, str]]
+    ) -> None:
+        """A body may cover a closed lane only if it has been at it ever since its robot heard of
+        the closure, or since a lift or a person has set it down."""
+        run, world, known = self._run, self._world, self._closed_at.get(robot, {})
+        self._closed_at[robot] = {ends: known.get(ends, run.agenda.now) for ends in sorted(closed)}
+        size = run.robots[robot].config.body
+        for ends, since in self._closed_at[robot].items():
+            if size is None or not set(ends) <= world.places.keys():
+                continue
+            key, metres = (robot, repr(ends)), to_inner_lane(at, *map(world.pose_of, ends))
+            is_binding = robot in self._before and run.agenda.now > since + GRACE_S
+            if not is_binding or key in self._caught:
+                (self._caught.add if metres <= 2 * size.radius_m else self._caught.discard)(key)
+            elif metres < size.radius_m - max(size.pose_error_m, run.pose_error_m):
+                self._fail(robot, at, f'walks onto the closed lane {ends[0]} to {ends[1]}')
 
     def _holds_floor(self, vehicle: RobotId, area: Area) -> bool:
         hold = self._run.ledger.floor.get(vehicle)
@@ -189,6 +214,15 @@ def is_in_force(area: Area, now: float) -> bool | None:
         return None
     minute, hour = map(int, daily.groups())
     return (now - 3600 * hour - 60 * minute) % DAY_S < area.duration_s
+
+
+def to_inner_lane(at: Pose2D, a: Pose2D, b: Pose2D) -> float:
+    """[m] from a lane without its ends; inf if it is all ends, or on another level."""
+    start, end = complex(a.x, a.y), complex(b.x, b.y)
+    if at.level != a.level or abs(end - start) <= 2 * LANE_END_M:
+        return math.inf
+    trim = (end - start) * LANE_END_M / abs(end - start)
+    return to_segment(complex(at.x, at.y), start + trim, end - trim)
 
 
 def polygon_distance(point: complex, polygon: Sequence[tuple[float, float]]) -> float:

@@ -158,7 +158,12 @@ INVARIANTS = (
 """The numbered invariants of the guarantees page."""
 
 FURTHER_RULES = (
-    Invariant('rules', 'Bodies obey areas and restrictions', RuleChecker, needs_given_team=True),
+    Invariant(
+        'rules',
+        'Bodies obey areas, restrictions and closed lanes',
+        RuleChecker,
+        needs_given_team=True,
+    ),
     Invariant(
         'control',
         'A taken robot moves only as it is driven',

@@ -18,7 +18,7 @@ from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.planning.batch import BatchWindow, planning_s
 from muster.core.coordinator.planning.hopeless import is_overdue
-from muster.core.coordinator.planning.site_rules import areas_around_load
+from muster.core.coordinator.planning.site_rules import rules_around_load
 from muster.core.ledger.commands import EndTask
 from muster.core.ledger.hand_over.turns import is_awaited
 from muster.core.ledger.ranking.shortlist import WHOLE
@@ -237,7 +237,7 @@ class Backlog:
             return retires or 'its deadline passed before it could be begun'
         if self._alone.has_tried(task.id, task.attempt):
             return 'its number was used for an attempt made without a leader'
-        if areas := areas_around_load(task, self._config, at):
+        if areas := rules_around_load(task, self._config, at):
             return f'its load lies in or behind {areas}'
         for one in task.spec.predecessors:
             state = self._replica.ledger.tasks[one].state

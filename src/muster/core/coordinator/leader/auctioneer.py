@@ -42,7 +42,7 @@ from muster.core.coordinator.leader.lots import Lots
 from muster.core.coordinator.leader.recall import displacements, recalls, recalls_for_room
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
-from muster.core.coordinator.planning.site_rules import areas_around_load
+from muster.core.coordinator.planning.site_rules import rules_around_load
 from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.kernel import is_compiled
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
@@ -179,8 +179,8 @@ class Auctioneer:
         if not invited and now.steady < self._in_vain_until:
             self._next_at = self._in_vain_until
             return
-        is_barred = partial(areas_around_load, config=self._config, now=now.node)
-        has_areas = bool(self._config.roadmap.rules.local.areas)
+        is_barred = partial(rules_around_load, config=self._config, now=now.node)
+        has_areas = bool(self._config.roadmap.rules.local.areas or self._ledger.closed_lanes)
         waiting = self._lots.waiting(now.node, is_barred if has_areas else None)
         if not waiting:
             self._next_at = math.inf if not self._ledger.waiting_ids() else self._next_try(now)

@@ -24,7 +24,7 @@ from muster.core.progress.obstructions import Obstructions, wait_for
 from muster.core.site.local_rules import InForce, Rule, in_words
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane, RouteConditions, lane
-from muster.core.types import Pose2D, RobotId, Stop, TaskSpec, TaskState
+from muster.core.types import Pose2D, RobotId, Stop, TaskSpec, TaskState, separation
 from muster.core.waits import LANE_MARK, Wait, WaitKind
 
 MOST_STARTS = 16
@@ -43,7 +43,7 @@ def wait_for_route(roadmap: Roadmap, here: Pose2D, goals: Sequence[Pose2D]) -> W
     for goal in goals:
         if rules := roadmap.rules_against((here, goal)):
             waits.append(Wait(WaitKind.AREA, in_words(rules), 'the robot may not'))
-        elif closed := _closed_between(roadmap, (here, goal)):
+        elif closed := closed_between(roadmap, (here, goal)):
             waits.append(wait_for_lane(closed[0]))
         elif math.isfinite(roadmap.distance(here, goal)):
             return None
@@ -70,7 +70,7 @@ def route_waits(
     stops = stops_ahead(task.spec, task)
     starts = _starts(task, config, ledger, [one.robot for one in obstructions.all])
     poses = [at for at in map(roadmap.pose_of, stops) if at is not None]
-    closed = [_closed_between(roadmap, (start, *poses)) for start in starts or poses[:1]]
+    closed = [closed_between(roadmap, (start, *poses)) for start in starts or poses[:1]]
     yield from map(wait_for_lane, min(closed, key=len, default=()))
     found = [obstructions.blocker(config.floor, roadmap, start, stops) for start in starts]
     if found and all(found) and found[0] is not None:
@@ -105,7 +105,7 @@ def _starts(
     return known or list(config.starts.values())[:MOST_STARTS]
 
 
-def _closed_between(roadmap: Roadmap, poses: tuple[Pose2D, ...]) -> list[Lane]:
+def closed_between(roadmap: Roadmap, poses: tuple[Pose2D, ...]) -> list[Lane]:
     """The closed lanes on the best route through some poses, if closures leave no other."""
     found: list[Lane] = []
     for start, goal in itertools.pairwise(poses) if roadmap.closed else ():
@@ -117,5 +117,7 @@ def _closed_between(roadmap: Roadmap, poses: tuple[Pose2D, ...]) -> list[Lane]:
             )
             near = (x for at in middles for x, _ in roadmap.lanes_near(at, roadmap.access_m)[:1])
             on_route = [one for one in near if lane(*one) in roadmap.closed]
+            legs = (x for x in itertools.pairwise(route) if math.isfinite(separation(*x)))
+            on_route += (ends for leg in legs for ends in roadmap.closures_against(*leg))
             found += on_route or (sorted(roadmap.closed) if len(route) > 1 else [])
     return list(dict.fromkeys(found))

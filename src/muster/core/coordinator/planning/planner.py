@@ -140,6 +140,8 @@ class Planner:
         if self._effort is None or self._effort[0] != basis:
             self._effort = basis, self.effort(running.spec, start, report)
         seconds, joules, end = self._effort[1]
+        if team.roadmap.closed and math.isinf(team.roadmap.distance(report.pose, end)):
+            end = report.pose  # It would otherwise win more work beyond the closure.
         left = 1.0 - min(max(running.progress, 0.0), 1.0)
         spec = running.spec
         if left and seconds and len(spec.stops) == 1 and not spec.steps:

@@ -70,8 +70,9 @@ class Rerouting:
         if basis == self._basis:
             return
         self._basis = basis
-        body_m = body_of(self._config).apart_m / 2 if self._book else 0.0
-        own_m = own_body_of(self._config).apart_m / 2 if self._book else 0.0
+        has_floor = self._book or ledger.closed_lanes
+        body_m = body_of(self._config).apart_m / 2 if has_floor else 0.0
+        own_m = own_body_of(self._config).apart_m / 2 if has_floor else 0.0
         own = InForce(self._areas | self._refusing, own_m)
         conditions = RouteConditions(ledger.closed_lanes, ledger.blockers, rules=own)
         if conditions != self._conditions:

@@ -142,6 +142,17 @@ def areas_around_load(task: Task, config: CoordinatorConfig, now: float) -> str:
     return in_words(_under_areas(config, now).rules_against((source, cargo.at)))
 
 
+def rules_around_load(task: Task, config: CoordinatorConfig, now: float) -> str:
+    """The same for areas and closed lanes."""
+    cargo, roadmap = task.cargo, config.roadmap
+    areas = areas_around_load(task, config, now)
+    if areas or not roadmap.closed or cargo is None or cargo.at is None:
+        return areas
+    source = roadmap.pose_of(cargo.source) or cargo.at
+    is_cut_off = math.isinf(roadmap.distance(source, cargo.at))
+    return 'a closed lane' if is_cut_off and roadmap.is_connected(source, cargo.at) else ''
+
+
 def barring_areas(task: Task, config: CoordinatorConfig, now: float) -> str:
     """The areas that bar a task's stops or its load; empty if there are none."""
     return areas_in_the_way(task.spec, config, now) or areas_around_load(task, config, now)

@@ -31,7 +31,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.planning.backlog_plan import is_loose
 from muster.core.coordinator.planning.batch import BatchWindow
-from muster.core.coordinator.planning.site_rules import areas_around_load, body_of
+from muster.core.coordinator.planning.site_rules import body_of, rules_around_load
 from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.hierarchy.base.summary import guess
 from muster.core.hierarchy.parent.attendance import Attendance
@@ -192,7 +192,7 @@ class Dealer:
                 self._recall(mate, now)
             if not held and all(
                 mate.spec.earliest_start_s <= horizon
-                and not areas_around_load(mate, self._config, now.node)
+                and not rules_around_load(mate, self._config, now.node)
                 and all(tasks[one].state is TaskState.DONE for one in mate.spec.predecessors)
                 for mate in company
             ):
