@@ -219,7 +219,6 @@ def test_an_operator_changes_the_site_and_helps_a_robot(serve: Serve) -> None:
             (answer,) = sent.json()['responses']
             assert answer['accepted'], answer
 
-        ask(type='set_lane', is_closed=True, a='middle', b='east')
         page.keyboard.press('9')
         press('Edit the site')
         page.get_by_label('Selected').select_option(label='east')
@@ -227,12 +226,14 @@ def test_an_operator_changes_the_site_and_helps_a_robot(serve: Serve) -> None:
         page.get_by_label('y (m)').fill('1')
         press('Change', 'Apply …', 'Apply')
         expect(page.locator('.version')).to_have_count(2)
+        ask(type='set_lane', is_closed=True, a='middle', b='east')  # by its former name
         for _ in range(600):  # the map follows when the server has fetched the file
             click_map(page, (-5, -3, 5, 3), 3.0, 0.75)
             if page.locator('#details').is_visible():
                 break
         expect(page.locator('#details')).to_contain_text(re.compile('store.*Closed'))
         page.keyboard.press('Escape')
+        ask(type='set_lane', is_closed=False, a='middle', b='store')  # A closure does not move.
         press('Roll back … version 1', 'Roll back')
         expect(page.locator('.version')).to_have_count(3)
 
