@@ -81,10 +81,8 @@ class Shop(VirtualTeam, Judge):
         self.parcels = self.simulation.terrain.parcels
         self.overfilled: list[str] = []
         self.pressed_twice: list[str] = []
-        self._pressed: set[tuple[str, str]] = set()
-        """Each machine with a load that a mission has had it work on."""
-        self._ordered_again: set[tuple[str, str]] = set()
-        """The same for which an order has named a load that another mission had taken."""
+        self._pressed: dict[tuple[str, str], list[Task]] = {}
+        """By machine and load: the orders that have had it work on that."""
         self.refusals: list[str] = []
         self.unsent = 0
         """Orders that no leader has answered yet."""
@@ -129,9 +127,6 @@ class Shop(VirtualTeam, Judge):
     def order(self, steps: Steps, request_id: str) -> None:
         """Submit a job, again until a leader has answered."""
         client, first = self.crew.client, steps[0]
-        part = first.get('parameters', {}).get('parcel', '')
-        if (row := self.simulation.ledger.loads.rows.get(part)) is not None and row.task_id:
-            self._ordered_again.update((x['station'], part) for x in steps if 'station' in x)
 
         async def submit(_: str) -> None:
             options = {'parameters': first.get('parameters', {}), 'request_id': request_id}
@@ -163,7 +158,7 @@ class Shop(VirtualTeam, Judge):
         self.simulation.note(f'truth: {move.how} of {move.name} {move.robot} {place}')
         station = self._stage.team.stations.get(place)
         if move.how == 'person':  # They may have put it back among the blanks.
-            self._pressed = {one for one in self._pressed if one[1] != move.name}
+            self._pressed = {k: x for k, x in self._pressed.items() if k[1] != move.name}
         if move.how == 'release' and station and len(self.lying_in(place)) > station.capacity:
             self.overfilled.append(f'{place} holds {", ".join(self.lying_in(place))}')
 
@@ -200,15 +195,20 @@ class Shop(VirtualTeam, Judge):
                 self._take_from_robots_at(name)
 
     def _note_pressed(self, name: str, command: StationCommand) -> None:
-        """A warm-up is ordered whatever lies in the machine, so it does not count."""
-        steps = self.simulation.ledger.tasks[command.task_id].spec.steps
-        if command.name == 'cycle' and any(one.kind == 'drop' for one in steps):
-            parts = {(name, one) for one in self.lying_in(name)}
-            again = parts & self._pressed
-            unasked = again - self._ordered_again
-            self.pressed_twice += (f'{name} has worked on {x} again' for _, x in unasked)
-            self._ordered_again -= again
-            self._pressed |= parts
+        """A warm-up is ordered whatever lies in the machine, so it does not count. Two orders may
+        each have a cycle for one load if either has named it."""
+        tasks = self.simulation.ledger.tasks
+        order = tasks[command.task_id]
+        while order.revives:
+            order = tasks[order.revives]
+        if command.name != 'cycle' or all(one.kind != 'drop' for one in order.spec.steps):
+            return
+        for part in self.lying_in(name):
+            earlier = self._pressed.setdefault((name, part), [])
+            is_named = part in (named_load(x.spec.steps[0].parameters) for x in (order, *earlier))
+            if earlier and (not is_named or any(one.id == order.id for one in earlier)):
+                self.pressed_twice.append(f'{name} has worked on {part} again')
+            earlier.append(order)
 
     def _take_from_robots_at(self, place: str) -> None:
         for robot in ROBOTS:
