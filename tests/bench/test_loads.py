@@ -83,6 +83,8 @@ ONCE_FAILED_WITH_ORDERS = {
     20418: 'a station counted as empty because a robot without power stood over its load',
     20425: 'a load that lay beside the one that was picked was taken for its contents',
     20586: 'a machine was told to take a load that a taken robot had set down on its way',
+    20687: 'a load that was left at the wrong first stop of its order raised no alert',
+    20699: 'the checker blamed the team for a cycle that a waiting order had asked for',
 }
 
 

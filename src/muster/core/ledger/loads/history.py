@@ -202,6 +202,10 @@ def unattended(state: LedgerState) -> Iterator[tuple[Task, Cargo]]:
         report = row.report
         is_kept = task.state is TaskState.DONE and report.event in IN_HANDS
         is_at_source = bool(report.place) and report.place == report.source.place
+        if is_at_source and state.all_have(Feature.KEPT_FACTS):  # The order's stop may be wrong.
+            grasps = (x for x in task.loads or () if x.event == LoadEvent.PICKED)
+            taken_at = next((x.place for x in grasps if x.name == report.name), '')
+            is_at_source = taken_at in ('', report.place)
         # A robot that has left the team will never say whether it has put the load back.
         if row.location == Location.ROBOT and state.all_have(Feature.LOAD_MOVES):
             is_at_source &= not state.has_left(row.holder)
