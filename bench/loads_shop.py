@@ -234,6 +234,9 @@ class Shop(VirtualTeam, Judge):
             self._see_to_load(subject.name)
         elif 'clear_floor' in remedies:
             self._see_to_robot(str(remedies['clear_floor'].arguments['robot']))
+        elif 'help_take' in remedies:
+            self.crew.repair(subject.name)
+            self.ask('perform', 'help_retry', robot=subject.name)
         elif 'locate' in remedies:
             self.crew.locate(subject.name)
         elif code == 'station_blocked':
