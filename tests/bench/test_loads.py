@@ -85,6 +85,8 @@ ONCE_FAILED_WITH_ORDERS = {
     20586: 'a machine was told to take a load that a taken robot had set down on its way',
     20687: 'a load that was left at the wrong first stop of its order raised no alert',
     20699: 'the checker blamed the team for a cycle that a waiting order had asked for',
+    20913: 'a load that was taken up beside a station was counted out of it',
+    20928: 'the operator took a request for help, and never answered it',
 }
 
 

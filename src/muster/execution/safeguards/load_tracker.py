@@ -377,7 +377,7 @@ class LoadTracker:
             is_unseen = lay_at is None and metres >= LIES_AT_M and not view.recognises_loads
             if is_unseen or (off_m < OWN_M and metres > OWN_M / 2):
                 metres, place = 0.0, source
-        self._report(load, LoadEvent.PICKED, at, place if metres < LIES_AT_M else '')
+        self._report(load, LoadEvent.PICKED, at, place if metres < LIES_AT_M else None)
 
     def _note_gone(self, load: _Tracked, view: BodyView, execution: Execution | None) -> None:
         """A person or a skill of the user's may empty the hands of a robot that stands at a stop.
@@ -415,16 +415,18 @@ class LoadTracker:
         load: _Tracked,
         event: str,
         at: Pose2D,
-        place: str = '',
+        place: str | None = '',
         left_at: str = '',
         is_kept: bool = False,
     ) -> None:
+        """An empty `place` means the one at `at`, and None that the load lay at no place."""
         attempt, number = (load.task, load.cargo.attempt), load.cargo.number
         if event != LoadEvent.CARRIED:
             number = 1 + max(number, self._counted[1] if self._counted[0] == attempt else 0)
             self._counted = attempt, number
         metres, nearest = nearest_place(at, self.places)
-        place = place or (nearest if metres < LIES_AT_M and event != LoadEvent.MISSING else '')
+        is_there = place is not None and metres < LIES_AT_M and event != LoadEvent.MISSING
+        place = place or (nearest if is_there else '')
         load.cargo = replace(
             load.cargo,
             event=event,
