@@ -81,7 +81,9 @@ class PhysicalParcels(Parcels):
     def __init__(self, run: GivenTeamRun, physics: Any) -> None:
         world, lying = run.terrain.world, run.terrain.parcels.poses
         spare = [one.name for one in world.parcels if one.name not in lying]
+        hooks = self.on_taken, self.on_moved
         super().__init__(world, lambda: run.agenda.now, spare)
+        self.on_taken, self.on_moved = hooks
         self._physics, self._numbers = physics, {name: n for n, name in enumerate(physics.names)}
         self._carried: dict[RobotId, str] = {}
         for name in spare:
@@ -89,6 +91,12 @@ class PhysicalParcels(Parcels):
 
     def held_by(self, robot: RobotId) -> str:
         return self._carried[robot] if self._numbers[robot] in self._physics.hands.holders else ''
+
+    def all_held_by(self, robot: RobotId) -> tuple[str, ...]:
+        return (name,) if (name := self.held_by(robot)) else ()
+
+    def holders_of(self, name: str) -> list[RobotId]:
+        return [robot for robot in self._carried if name in self.all_held_by(robot)]
 
     def supply(self, robot: RobotId, start: StartTask) -> TaskSpec:
         before = set(self.poses)
@@ -102,12 +110,14 @@ class PhysicalParcels(Parcels):
             del self._carried[robot], self.poses[name]
             self._put(name, None)
 
-    def take(self, robot: RobotId, here: Pose2D) -> None:
+    def take(self, robot: RobotId, here: Pose2D) -> bool:
         hands, meant = self._physics.hands, self._meant.get(robot)
         within = [number for number, name in enumerate(hands.names) if meant in (name, None)]
         with patch.object(hands, '_single', within):
             if name := hands.take(self._numbers[robot]):
+                self.on_taken(robot, name)
                 self._carried[robot] = name
+        return bool(name)
 
     def release(self, robot: RobotId, is_told: bool = False) -> None:
         self._physics.hands.set_down(self._numbers[robot])
@@ -139,7 +149,9 @@ def _into_pybullet(rehearsal: Rehearsal) -> None:
     """The skills keep the speed and the rate that they have on a robot."""
     run = rehearsal.team_run
     physics = physics_of(rehearsal._stage.team, run.terrain.world, run.seed)
-    run.terrain.parcels = parcels = PhysicalParcels(run, physics)
+    parcels = run.terrain.parcels  # The checkers refer to this object, so it changes in place.
+    parcels.__class__ = PhysicalParcels
+    parcels.__init__(run, physics)
     for number, name in enumerate(physics.names):
         body = run.robots[name].body
         body.adopt(Physique())  # the physics takes the time to lower a parcel
