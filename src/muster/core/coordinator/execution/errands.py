@@ -115,7 +115,7 @@ class Errands:
         """The errands that the robot has yet to do, with the goals that it needs a route to."""
         state, errands = self.state, dict[Errand | None, list[Pose2D]]()
         if self.unloading.is_busy:
-            errands[Errand.SET_DOWN] = []
+            errands[Errand.SET_DOWN] = self.unloading.barred_goals()
         if state.whereabouts.is_inside and self.way.should_step_out(None):
             errands[Errand.WAY_OUT] = []
         if (goal := self.exit.goal(self.waiting.body)) is not None:

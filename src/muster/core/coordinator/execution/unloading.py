@@ -174,6 +174,14 @@ class Unloading:
         self._walks, self._next_at = self._walks + 1, now + AGAIN_S
         return walk(self._name, self._walks, spot, self._config.me, Errand.SET_DOWN)
 
+    def barred_goals(self) -> list[Pose2D]:
+        """Where the load was to go, while the body finds no spot for it. What bars the way there
+        is why the robot stands."""
+        task = self._ledger.tasks.get(self._claims.withheld)
+        if task is None or self.load.set_down_at is not None:
+            return []
+        return list(filter(None, map(self._config.roadmap.pose_of, task.spec.stops[-1:])))
+
     def reason_to_stop(self, running: Running) -> str:
         """Why one of its errands must end; empty when it goes on."""
         if running.errand is Errand.LET_GO:
