@@ -131,3 +131,22 @@ def test_a_body_that_turns_back_at_the_edge_keeps_its_zone_until_it_is_clear(met
     gate.let(THROUGH, before(0.5), OWN)
     gate.let(SkillStep(Twist2D(-0.5, 0, 0), path=(before(2),)), before(metres), OWN)
     assert gate.whereabouts == Whereabouts(zone, bool(zone), 7)
+
+
+@pytest.mark.parametrize('is_idle', [False, True])
+@pytest.mark.parametrize(
+    ('metres', 'speed', 'age_s', 'zone'),
+    [
+        (0.6, 1.0, 0.0, 'z'),
+        (0.6, 0.0, 0.0, ''),
+        (0.6, -1.0, 0.0, ''),
+        (2, 1.0, 0.0, ''),
+        (2, 1.0, 1.0, 'z'),
+    ],
+)
+def test_a_zone_is_kept_while_the_body_may_coast_into_it(is_idle, metres, speed, age_s, zone):
+    gate, here = ZoneGuard(ZONES), before(metres)
+    gate.let(THROUGH, here, OWN)
+    seen = view(complex(here.x, here.y), YAW, velocity=Twist2D(speed), sensed_age_s=age_s)
+    gate.stand(here, OWN, seen) if is_idle else gate.let(SkillStep(), here, OWN, seen)
+    assert gate.whereabouts == Whereabouts(zone, bool(zone), 7)

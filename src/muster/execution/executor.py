@@ -477,7 +477,7 @@ class SkillExecutor:
         if parts.people is not None:
             parts.people.plan(IDLE, view, parts.zone_guard.spots)
         if math.isfinite(view.sensed_age_s):
-            parts.zone_guard.stand(view.pose, situation.cleared)
+            parts.zone_guard.stand(view.pose, situation.cleared, view)
             self._obstacles.update(view.pose, None, situation.site_now)
             situation.use_building(IDLE)
         if guard is not None:

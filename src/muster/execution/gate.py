@@ -73,13 +73,14 @@ class ZoneGuard:
         """The wait of a body that is sent to a waiting spot."""
         return None if self.wait_at is None else Wait(WaitKind.ZONE, self.whereabouts.zone)
 
-    def stand(self, here: Pose2D, word: ClearZone) -> None:
+    def stand(self, here: Pose2D, word: ClearZone, view: BodyView | None = None) -> None:
         """The body has no work."""
         self.wait_at = None
         self._spot.forget()
         zone, last = self._zones.at(here), self.whereabouts
         if not zone and last.is_inside and self._is_at_edge(here, here, last.zone):
             zone = last.zone
+        zone = zone or self._coasts_into(here, word.zone, view)
         self.whereabouts = Whereabouts(zone, bool(zone), word.order)
 
     def let(
@@ -109,6 +110,8 @@ class ZoneGuard:
         is_unsure = walks or step.path or may_stand_on_edge
         if is_unsure and not zone and self._is_at_edge(here, ahead, word.zone):
             zone = word.zone
+        if not (zone or awaits_building) and (is_broken_off or not (walks or step.path)):
+            zone = self._coasts_into(here, word.zone, view)
         is_inside = bool(zone)
         if not is_inside and (walks or step.path):
             way = (here, *step.path) if step.path else (here, ahead)
@@ -149,6 +152,16 @@ class ZoneGuard:
             behind = self._zones.at(follower) or self._zones.ahead((follower, here), math.inf)[0]
             if behind == word.zone:
                 self.whereabouts = Whereabouts(word.zone, True, word.order)
+
+    def _coasts_into(self, here: Pose2D, zone: str, view: BodyView | None) -> str:
+        """Return the body's zone if it may get into that before it stands, or has done so since
+        its last reading."""
+        if view is None or not zone or self.whereabouts.zone != zone:
+            return ''
+        speed = math.hypot(view.velocity.vx, view.velocity.vy)
+        metres = min(speed * (view.sensed_age_s + LOOKS_S), ASKS_M) if speed else 0.0
+        way = here, speed_limit.ahead(here, view.velocity, metres)
+        return zone if metres and self._zones.ahead(way, ASKS_M)[0] == zone else ''
 
     def _is_at_edge(self, here: Pose2D, ahead: Pose2D, zone: str) -> bool:
         """Whether a body is so near to its zone that it may truly be in it. It may have just left
