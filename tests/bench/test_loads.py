@@ -90,6 +90,7 @@ ONCE_FAILED_WITH_ORDERS = {
 }
 
 
+@pytest.mark.background
 @pytest.mark.parametrize(
     ('seeds', 'options'),
     [(ONCE_FAILED, ['--without-orders']), (ONCE_FAILED_WITH_ORDERS, [])],

@@ -59,7 +59,7 @@ class InBuilding:
         state, in_site = world.snapshot(), world.setup.layout.in_site
         access.status.is_door_open['ward_door'] = state.doors[0] >= PASSABLE
         access.status.lift_open_at['lift'] = state.lifts_open_at[0]
-        access.arrival()
+        access.arrival(in_site(body.pose).level, body.now_s)
         objects = {name: in_site(at) for name, at in body.objects.items()}
         body = dataclasses.replace(
             body, pose=in_site(body.pose), objects=objects, is_held=access.is_held
@@ -137,9 +137,10 @@ def test_a_ride_ends_on_its_level_although_the_attempt_was_stopped(access):
     access.status.lift_open_at['lift'] = 'ground'
     access.let(SkillStep(path=UP), UP[0], 'lift', 0.0)
     access.let(SkillStep(), UP[0], '', 1.0)
-    assert (access.needs, access.arrival()) == (Needs(lift='lift', level='top'), '')
-    access.status.lift_open_at['lift'] = 'top'
-    assert access.arrival() == 'top'
+    assert (access.needs, access.arrival('ground', 1.0)) == (Needs(lift='lift', level='top'), '')
+    for now, open_at, level in ((2.0, '', ''), (20.0, 'top', 'top')):
+        access.status.lift_open_at['lift'] = open_at
+        assert access.arrival('ground', now) == level
 
 
 def test_a_lift_that_never_comes_fails_the_attempt_by_name(access):
