@@ -22,6 +22,7 @@ ALLOWED = {
     '__future__',
     'abc',
     'bisect',
+    'cmath',
     'collections',
     'contextlib',
     'contextvars',
