@@ -467,7 +467,9 @@ class ExecutorBody(SimulatedBody):
             return
         if not (is_charge(start) or is_errand(start) or is_driven or is_returning):
             if not start.task_id.startswith(LET_GO):  # It frees the hands, perhaps to charge.
-                self._energy.work_began(self.robot, start, self.pose, self.battery.level)
+                gauge = self._senses.battery  # It doubts a sudden loss until that has lasted.
+                level = max(self.battery.level, gauge.charge * gauge.is_in_doubt)
+                self._energy.work_began(self.robot, start, self.pose, level)
             self._referee.count_execution(self.robot, start)
         self._occupy(start)
         self._wake(REACTION_S)
