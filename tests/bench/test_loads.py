@@ -96,7 +96,8 @@ ONCE_FAILED_WITH_ORDERS = {
     [(ONCE_FAILED, ['--without-orders']), (ONCE_FAILED_WITH_ORDERS, [])],
     ids=['without_orders', 'with_orders'],
 )
-def test_the_seeds_that_have_failed_pass(seeds, options):
+def test_the_seeds_that_have_failed_pass(seeds, options, sweep):
+    seeds = [seed for part in sweep(range(6)) for seed in list(seeds)[part::6]]
     command = [sys.executable, PROGRAM, '--json', '--jobs', '1', '--only', *map(str, seeds)]
     finished = subprocess.run([*command, *options], capture_output=True, text=True)
     assert finished.returncode == 0, finished.stderr
