@@ -13,6 +13,7 @@ from tests.inputs.test_free_floor import GUTTER, in_world
 
 from muster.core.floor.people import CREEP_SPEED
 from muster.execution.skills import Twist2D
+from muster.ros.skills.range_sensors import KNOWN
 
 BACK = ROOM[2]
 
@@ -115,6 +116,41 @@ def test_a_single_driver_may_slow_down_also_after_a_restart():
             robot.body.ranges.topics['points'].unnamed_publishers = publishers
             robot.walked(2.5)
         assert not robot.flaw
+
+
+def restart(robot):
+    """Begin a new process, with what the last one has stored."""
+    stored = KNOWN.dump_json(robot.body.ranges.topics['points'].known)
+    robot.start()
+    robot.body.ranges.expect_again('points', 'delete the file', KNOWN.validate_json(stored))
+
+
+@pytest.mark.parametrize('is_silent', [False, True])
+def test_a_driver_without_a_name_is_missed_after_a_restart_of_the_robot(is_silent):
+    with lone_robot() as robot:
+        sending = without_names(robot, 10, 10)
+        restart(robot)
+        sending[1:] = [] if is_silent else [10]
+        robot.walked(2.5)
+        assert ('points' in robot.flaw) == is_silent
+        robot.body.ranges.forget()
+        robot.walked(0.3)
+        assert not robot.flaw
+
+
+@pytest.mark.parametrize('is_covered', [False, True])
+def test_a_lidar_that_has_seen_ahead_does_not_pass_for_a_camera_after_a_restart(is_covered):
+    with lone_robot() as robot:
+        d435().fit(robot, ROOM)
+        lidar = Lidar(mounted(z=1.3, roll=math.pi, yaw=math.pi), 'turned').fit(robot, [*ROOM, END])
+        assert robot.walks()
+        restart(robot)
+        if is_covered:
+            lidar.cover(250)
+        assert robot.stops(0) if is_covered else robot.walks()
+        assert bool(robot.alerts.get('sensor_failed')) == is_covered
+        lidar.is_covered = None
+        assert robot.walked(3) > 1.0
 
 
 @pytest.mark.parametrize('degrees', [60, 180, 250, 330])

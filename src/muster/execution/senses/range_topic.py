@@ -12,6 +12,7 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -37,6 +38,17 @@ STEEP = 0.3
 """The length on the floor of a unit vector, under which it has no bearing."""
 BEHIND_M = 0.1
 """[m] behind the body's centre, from which the body may hide the way from a sensor."""
+
+
+class KnownSensor(NamedTuple):
+    """What a sensor has proved of itself. A robot keeps it across restarts, so that a sensor that
+    starts covered, or a driver that starts silent, does not pass for a sound one."""
+
+    frame: str
+    way: tuple[float, float, float] | None = None
+    """See `RangeSensor.way`."""
+    shared_hz: float = 0.0
+    """The rate of its readings, if several drivers pass for it."""
 
 
 @dataclass
@@ -109,6 +121,10 @@ def _fits_camera(rays: Points, turn: Cloud) -> bool:
     return any(abs(x) > STEEP and np.abs(np.angle(rays / x)).max() < WIDE_RAD for x in axes)
 
 
+def _xyz(vector: Cloud | None) -> tuple[float, float, float] | None:
+    return None if vector is None else (float(vector[0]), float(vector[1]), float(vector[2]))
+
+
 class RangeTopic:
     """The sensors on `SCAN` or `POINTS`. One thread changes them; any thread may read them."""
 
@@ -137,10 +153,24 @@ class RangeTopic:
         found.sender = sender or found.sender
         return found
 
-    def expect(self, frames: Sequence[str]) -> None:
-        """Add a sensor for each of some frames, before any has been heard."""
-        for frame in frames:
-            self._add(frame)
+    @property
+    def known(self) -> list[KnownSensor]:
+        """The sensors that have been usable."""
+        used = [(x.frame, x) for x in self.sensors if x.is_used and x.frame is not None]
+        unproven = {frame for frame, x in used if x.way is None}  # Their order may change.
+        known = [
+            KnownSensor(frame, None if frame in unproven else _xyz(x.way), x.rate.usual_hz)
+            for frame, x in used
+        ]
+        return sorted(known, key=lambda one: one.frame)
+
+    def expect(self, known: Sequence[KnownSensor]) -> None:
+        """Add the sensors of an earlier process, before any has been heard. A single one may come
+        back in another frame."""
+        for one in known:
+            sensor = self._add(one.frame) if len(known) > 1 else self.sensors[0]
+            sensor.way = None if one.way is None else np.array(one.way)
+            sensor.rate = SharedRate(one.shared_hz)
 
     def _follow_restart(self, frame: str, sender: str) -> None:
         senders = self._senders.setdefault(frame, Senders())

@@ -33,7 +33,7 @@ from muster.execution.senses.inputs import POINTS, SCAN, Setup
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.open_space import OpenSpace, Site
 from muster.execution.senses.posture import Posture
-from muster.execution.senses.range_topic import RangeSensor, RangeTopic
+from muster.execution.senses.range_topic import KnownSensor, RangeSensor, RangeTopic
 from muster.execution.senses.scans import Scan
 from muster.execution.senses.shared_rate import SharedRate
 from muster.execution.skills import Ranges, SensedPeople
@@ -150,10 +150,9 @@ class RangeInputs:
         for name, topic in self.topics.items():
             topic.sensors[0].is_used |= name in names
 
-    def expect_again(self, name: str, if_removed: str, frames: Sequence[str] = ()) -> None:
-        """Require the sensors that have worked for an earlier process. `if_removed` is a remedy.
-        A single sensor may come back in another frame."""
-        self.topics[name].expect(frames if len(frames) > 1 else ())
+    def expect_again(self, name: str, if_removed: str, known: Sequence[KnownSensor] = ()) -> None:
+        """Require the sensors that worked for an earlier process. `if_removed` is a remedy."""
+        self.topics[name].expect(known)
         for sensor in self.topics[name].sensors:
             sensor.is_used = True
             sensor.problem = (

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+from pydantic import TypeAdapter
 from rclpy.node import Node
 from rclpy.qos import QoSProfile, ReliabilityPolicy
 from sensor_msgs.msg import LaserScan, PointCloud2
@@ -25,6 +26,7 @@ from sensor_msgs.msg import LaserScan, PointCloud2
 from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
 from muster.execution.safeguards.range_memory import Cloud
+from muster.execution.senses.range_topic import KnownSensor
 from muster.execution.senses.ranges import RangeInputs, RangeReading, RangeSettings
 from muster.execution.senses.scans import Scan
 from muster.ros.base import names
@@ -41,6 +43,7 @@ NEWEST = QoSProfile(depth=4, reliability=ReliabilityPolicy.BEST_EFFORT)
 """Sensors that share a topic must not displace each other's readings."""
 COPIES = 64
 """Clouds that may arrive between the two copies of one."""
+KNOWN = TypeAdapter(list[KnownSensor])
 
 
 class RangeSensors(RangeInputs):
@@ -91,14 +94,14 @@ class RangeSensors(RangeInputs):
         self._node, self._body = node, body
         self._mounts = {name: _mount(name, mounts[name]) for name in TOPICS}
         self._markers = {name: folder / f'uses_{name}' for name in TOPICS} if folder else {}
-        """Files that show the robot's next process the frames of the sensors that were usable."""
-        self._noted: dict[str, list[str]] = {name: [] for name in TOPICS}
+        """Files that show the robot's next process the sensors that were usable."""
+        self._noted: dict[str, list[KnownSensor]] = {name: [] for name in TOPICS}
         self._heard_once: deque[tuple[str, float, int]] = deque(maxlen=COPIES)
         self.require(required)
         for name, marker in self._markers.items():
             if os.access(marker, os.F_OK):
                 remedy = f'delete {marker} and restart the robot'
-                self.expect_again(name, remedy, _frames_in(marker))
+                self.expect_again(name, remedy, _known_in(marker))
         for name, kind in zip(TOPICS, (LaserScan, PointCloud2), strict=True):
             hear = with_sender(guard(partial(self._on_message, name)))
             node.create_subscription(kind, name, hear, NEWEST)
@@ -120,12 +123,11 @@ class RangeSensors(RangeInputs):
             sensor.problem = f'{sensor.topic}: {error}, or set the parameter {name}_mount'
         except ValueError as error:
             self.hear_unreadable(name, str(error), frame, sender)
-        sensors = self.topics[name].sensors
-        used = sorted(x.frame for x in sensors if x.is_used and x.frame is not None)
-        if used != self._noted[name] and name in self._markers:
-            self._noted[name] = used
+        known = self.topics[name].known
+        if known != self._noted[name] and name in self._markers:
+            self._noted[name] = known
             try:
-                self._markers[name].write_text(''.join(f'{x}\n' for x in used), 'utf-8')
+                self._markers[name].write_bytes(KNOWN.dump_json(known))
             except OSError as error:
                 self._node.get_logger().warning(f'{error}: name the sensor in the team file')
 
@@ -171,10 +173,11 @@ def _layout(message: LaserScan | PointCloud2) -> str:
     return ' '.join((str(message.point_step), *(one.name for one in message.fields)))
 
 
-def _frames_in(marker: Path) -> list[str]:
+def _known_in(marker: Path) -> list[KnownSensor]:
+    """An empty file says only that the topic is in use."""
     try:
-        return marker.read_text('utf-8', 'replace').splitlines()
-    except OSError:
+        return KNOWN.validate_json(marker.read_bytes())
+    except (OSError, ValueError):
         return []
 
 
