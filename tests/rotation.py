@@ -3,23 +3,24 @@
 
 """Says which tests take turns. `tests/sweeps.py` runs one case of each group.
 
-The long tests of a folder are sorted by duration and cut into groups of six, so every turn takes
-about equally long. Tests with ROS, a browser or a real clock are grouped by file, so every turn
-crosses each such boundary. A test that has not been measured yet does not rotate.
+The long tests of a folder are sorted by duration and cut into groups of six or twelve, so every
+turn takes about equally long. Those that are left over form groups across folders, since a smaller
+group would run its tests more often. A test that has not been measured yet does not rotate.
 
-The two tables below name tests by the beginning of their id below `tests/`.
+The tables below name tests by the beginning of their id below `tests/`.
 """
 
+import re
 from collections import defaultdict
 
-from tests.durations import TIMED_MARKS, seconds_of
+from tests.durations import seconds_of
 
-TURNS = 6
-"""No group has more cases, apart from further seeds of one test."""
-SHORTEST_S = 0.5
+TURNS, RARE_TURNS = 6, 12
+"""The size of a group, and of one whose tests are `RARE`. Only a sweep of seeds is larger."""
+SHORTEST_S = 0.3
 """No shorter test rotates, apart from further seeds."""
 STORED_SHIFTS = 'simulation/test_shifts.py::test_a_shift_that_once_failed_now_passes'
-LONG_SHIFT_S = 5.0
+LONG_SHIFT_S = 2.0
 """A stored shift that takes this long rotates. Shrink it to have it run in every turn."""
 
 EVERY_TURN = (
@@ -27,7 +28,6 @@ EVERY_TURN = (
     STORED_SHIFTS,
     'releases/',
     # What a new user tries first.
-    'cli/test_rehearse.py::test_scenarios_that_ship_end_well',
     'docs/',
     # The rules of the safety code, on which the coverage floors and the mutants rely.
     'architecture/',
@@ -39,9 +39,52 @@ EVERY_TURN = (
     'jobs/test_interrupted_jobs.py',
     'jobs/test_stations.py',
     'jobs/test_step_rules.py',
+    'loads/test_revival.py::test_a_blank_that_another_order_has_used_is_not_fetched_again[P-aa]',
+    'loads/test_revival.py::test_a_mission_whose_part_another_has_pressed_is_refused[aa]',
+    'loads/test_revival.py::test_successors_go_on_whose_failure_is_on_its_way[aa]',
     'radio/',
 )
 """Tests that do not rotate, however long they take, unless they are marked `sweep`."""
+
+RARE = (
+    # Interfaces, tools and models, on which no body's safety depends.
+    'api/',
+    'bench/',
+    'campaigns/',
+    'cli/',
+    'dashboard/',
+    'dispatch/',
+    'docs/',
+    'fuzzing/',
+    'installation/',
+    'mutation/',
+    'operations/',
+    'runtime/inference/',
+    'runtime/ladder_builder/',
+    'runtime/test_fork_server.py',
+    'runtime/vision/',
+    'setup/',
+    'sim/',
+    'simulation/test_learning.py',
+    'simulation/test_slow_simulator.py',
+    'simulation/test_workers.py',
+    'sites/',
+    # ROS and networks, where they carry only those.
+    'network/test_lab.py::test_cyclone',
+    'network/test_lab.py::test_doctor',
+    'network/test_lab.py::test_the_team_is_found',
+    'ros/test_archive.py',
+    'ros/test_call_mapping.py',
+    'ros/test_doctor_robot.py',
+    'ros/test_inference',
+    'ros/test_jobs.py',
+    'ros/test_learning.py',
+    'ros/test_service_unit.py',
+    'ros/test_shared_inference.py',
+    'ros/test_typed_',
+)
+"""Tests that run once in twelve turns if they rotate, unless `NOT_RARE` finds their subject."""
+NOT_RARE = re.compile(r'stop|evacuat|rehears')
 
 ONE_OF = {
     'real links': ('network/test_catching_up.py', 'network/test_links.py'),
@@ -55,6 +98,8 @@ ONE_OF = {
     'real crashes': ('network/test_crashes.py', 'ros/test_scenario_faults.py'),
     'real operators': (
         'api/test_real_help.py',
+        'api/test_real_site.py::test_the_picture',
+        'api/test_real_team.py::test_an_operator_does_the_same',
         'operations/test_every_operation.py::test_on_real_processes',
         'ros/test_operators.py',
     ),
@@ -132,22 +177,38 @@ def family_of(item):
         return STORED_SHIFTS
     if is_team or name.startswith(EVERY_TURN):
         return ''
-    is_timed = any(mark.name in TIMED_MARKS for mark in item.iter_markers())
-    return str(item.path if is_timed else item.path.parent)
+    return str(item.path.parent)
 
 
-def groups_of(items):
-    """Return the groups among the tests of one part, each in the order of its turns."""
-    families, groups = defaultdict(list), []
+def turns_of(item):
+    """After how many turns a test that rotates comes again."""
+    name = item.nodeid.removeprefix('tests/')
+    return RARE_TURNS if name.startswith(RARE) and not NOT_RARE.search(name) else TURNS
+
+
+def groups_of(items, is_whole=True):
+    """Return the groups among the tests of one part, each in the order of its turns.
+
+    Among tests that somebody has named, each family runs a case.
+    """
+    families, left_over, groups = defaultdict(list), defaultdict(list), []
     for item in items:
         if family := family_of(item):
-            families[family].append(item)
-    for cases in families.values():
+            families[family, turns_of(item)].append(item)
+    for (_, turns), cases in families.items():
         if all(map(is_seed, cases)):
             groups.append(cases)
             continue
-        longest = sorted(cases, key=lambda item: -seconds_of(item.nodeid))
-        for first in range(0, len(cases), TURNS):
-            # In the order of collection, or the first turn would get the longest of each group.
-            groups.append(sorted(longest[first : first + TURNS], key=cases.index))
-    return groups
+        for group in _cut(cases, turns):
+            if is_whole and len(group) < turns:
+                left_over[turns] += group
+            else:
+                groups.append(group)
+    return groups + [group for turns, cases in left_over.items() for group in _cut(cases, turns)]
+
+
+def _cut(cases, turns):
+    longest = sorted(cases, key=lambda item: -seconds_of(item.nodeid))
+    for first in range(0, len(cases), turns):
+        # In the order of collection, or the first turn would get the longest of each group.
+        yield sorted(longest[first : first + turns], key=cases.index)

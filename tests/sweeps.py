@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from tests.durations import seconds_of
-from tests.rotation import TURNS, groups_of, is_seed
+from tests.rotation import RARE_TURNS, groups_of, is_seed
 from tests.tiers import part_of_test
 
 ROUND = pytest.StashKey[int]()
@@ -39,7 +39,7 @@ def pytest_addoption(parser):
     parser.addoption(
         '--show-turns',
         action='store_true',
-        help='run nothing, but list the size of the next six turns, and the tests that they miss',
+        help='run nothing, but list the size of the next 12 turns, and the tests that they miss',
     )
 
 
@@ -47,12 +47,12 @@ def pytest_report_header():
     return f'rotation: MUSTER_TURN={turn()}'
 
 
-def groups_by_part(items):
+def groups_by_part(items, is_whole=True):
     """Each part runs in a process of its own, so no group reaches into another."""
     parts = defaultdict(list)
     for item in items:
         parts[part_of_test(item)].append(item)
-    return [group for some in parts.values() for group in groups_of(some)]
+    return [group for some in parts.values() for group in groups_of(some, is_whole)]
 
 
 def waiting_in(number, groups):
@@ -70,7 +70,8 @@ def pytest_collection_modifyitems(config, items):
     is_whole = config.getoption('part') and not (
         config.option.keyword or config.option.file_or_dir
     )
-    groups = groups_by_part(one for one in items if is_whole or one.get_closest_marker('sweep'))
+    rotating = (one for one in items if is_whole or one.get_closest_marker('sweep'))
+    groups = groups_by_part(rotating, is_whole)
     for group in groups:
         choose(group).stash[ROUND] = turn() // len(group)
     waiting = waiting_in(turn(), groups)
@@ -81,7 +82,7 @@ def pytest_collection_modifyitems(config, items):
 def show_turns(items, write):
     items = [item for item in items if not item.get_closest_marker('soak')]
     groups, missed = groups_by_part(items), set(items)
-    for number in range(turn(), turn() + TURNS):
+    for number in range(turn(), turn() + RARE_TURNS):
         waiting, seconds = waiting_in(number, groups), Counter()
         missed &= waiting
         for item in (one for one in items if one not in waiting):

@@ -244,7 +244,7 @@ def test_both_runs_of_the_background_part_count(run_tier, tmp_path, failing):
 
 def test_long_tests_take_turns_unless_they_are_asked_for(marked, tmp_path):
     add_marked_tests(tmp_path, 'background', 13)
-    write_durations(tmp_path, [*[9, 1] * 6, 0.4])
+    write_durations(tmp_path, [*[9, 1] * 6, 0.2])
     assert marked('slow', turn=1) == marked('slow', turn=7) == [2, 3, 12]
     assert marked('slow', '-k', 'marked') == marked('slow', '--no-rotation') == list(range(13))
     assert marked('soak', '-k', 'marked') == list(range(12))
