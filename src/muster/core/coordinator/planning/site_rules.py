@@ -132,30 +132,25 @@ def areas_in_the_way(spec: TaskSpec, config: CoordinatorConfig, now: float) -> s
     return in_words(fewest)
 
 
-def areas_around_load(task: Task, config: CoordinatorConfig, now: float) -> str:
-    """The areas that keep robots from the load which an earlier attempt has left; empty if there
-    are none. Bids know only the stops of a task, so such a task must not be offered."""
-    cargo = task.cargo
-    if cargo is None or cargo.at is None or not config.roadmap.rules.local.areas:
-        return ''
-    source = config.roadmap.pose_of(cargo.source) or cargo.at
-    return in_words(_under_areas(config, now).rules_against((source, cargo.at)))
-
-
-def rules_around_load(task: Task, config: CoordinatorConfig, now: float) -> str:
-    """The same for areas and closed lanes."""
+def rules_around_load(
+    task: Task, config: CoordinatorConfig, now: float, only_areas: bool = False
+) -> str:
+    """The areas or the closure that keep robots from the load which an earlier attempt has left;
+    empty if there are none. Bids know only a task's stops, so such a task must not be offered."""
     cargo, roadmap = task.cargo, config.roadmap
-    areas = areas_around_load(task, config, now)
-    if areas or not roadmap.closed or cargo is None or cargo.at is None:
-        return areas
-    source = roadmap.pose_of(cargo.source) or cargo.at
-    is_cut_off = math.isinf(roadmap.distance(source, cargo.at))
-    return 'a closed lane' if is_cut_off and roadmap.is_connected(source, cargo.at) else ''
+    if cargo is None or cargo.at is None:
+        return ''
+    way = roadmap.pose_of(cargo.source) or cargo.at, cargo.at
+    if roadmap.rules.local.areas and (areas := _under_areas(config, now).rules_against(way)):
+        return in_words(areas)
+    is_cut_off = roadmap.closed and not only_areas and math.isinf(roadmap.distance(*way))
+    return 'a closed lane' if is_cut_off and roadmap.is_connected(*way) else ''
 
 
 def barring_areas(task: Task, config: CoordinatorConfig, now: float) -> str:
     """The areas that bar a task's stops or its load; empty if there are none."""
-    return areas_in_the_way(task.spec, config, now) or areas_around_load(task, config, now)
+    areas = areas_in_the_way(task.spec, config, now)
+    return areas or rules_around_load(task, config, now, only_areas=True)
 
 
 def _under_areas(config: CoordinatorConfig, now: float) -> Roadmap:
