@@ -28,6 +28,7 @@ from muster.core.coordinator.base.effects import GrantFloor, OfflinePermit
 from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
 from muster.core.progress.recovery import DEFAULT_TABLE, RecoveryTable, expected_s
+from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.rules import SiteRules
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, separation
@@ -117,6 +118,13 @@ class BuildingAccess:
     def is_in_lift(self, here: Pose2D) -> bool:
         """Whether something that a body sets down here would lie in a cabin or its doorway."""
         return bool(self._lift_around(here, DOORWAY_M))
+
+    def renew_late_lifts(self, memory: ObstacleMemory, met: Pose2D | None, now: float) -> None:
+        """While a lift is late, keep the other late ones in memory. Otherwise the body would give
+        up its call for one that it has forgotten."""
+        if met is not None and self.is_in_lift(met):
+            for at in filter(self.is_in_lift, memory.points):
+                memory.add(at, now)
 
     def heed(self, permit: GrantFloor | None, here: Pose2D, now: float) -> None:
         """Take what the traffic controller says of teammates; `now` is on the permit's clock."""

@@ -371,10 +371,7 @@ class SkillExecutor:
             step = with_test_turn(step, self.test_turn)
         step, of_work, causes = permit(step, situation, self._steering)
         if situation.work is not None:
-            if step.obstacle is not None and parts.building.is_in_lift(step.obstacle):
-                # Were an earlier late lift forgotten, the body would give up its call for that.
-                for at in filter(parts.building.is_in_lift, self._obstacles.points):
-                    self._obstacles.add(at, site_now)
+            parts.building.renew_late_lifts(self._obstacles, step.obstacle, site_now)
             self._obstacles.update(view.pose, step.obstacle, site_now)
         if step.outcome is not None:
             self.execution = self.dead_man = None
