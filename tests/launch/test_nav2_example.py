@@ -73,6 +73,18 @@ def test_the_parameters_suit_what_the_executor_does():
     assert BEFORE_M + controller['goal_checker.xy_goal_tolerance'] < HOLDS_M
 
 
+@pytest.mark.parametrize('release', RELEASES)
+@pytest.mark.parametrize('name', ['desired_linear_vel', 'max_linear_vel'])
+def test_the_controller_gets_only_the_speed_that_its_user_states(tmp_path, release, name):
+    """Releases differ in its name, and a shipped value under the other one could override it."""
+    own = tmp_path / 'own.yaml'
+    tree = {'/**/controller_server': {'ros__parameters': {'FollowPath': {name: 0.3}}}}
+    own.write_text(yaml.safe_dump(tree))
+    server = nodes(release=release, nav2_parameters=str(own))['controller_server']
+    given = parameters(server, 'controller_server').items()
+    assert {k: x for k, x in given if k.endswith('_linear_vel')} == {f'FollowPath.{name}': 0.3}
+
+
 def test_topics_are_those_of_the_robot_in_its_team(tmp_path):
     own = tmp_path / 'own.yaml'
     with pytest.raises(ConfigurationError, match=own.name):
