@@ -24,7 +24,7 @@ from muster.cli.main import cli
 from muster.core import ledger
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
-from muster.core.types import ConfigurationError
+from muster.core.types import ConfigurationError, Delivery
 from muster.runtime.access.webhook_kinds import LEDGER_KINDS
 from muster.runtime.access.webhooks import Webhook, WebhooksFile
 
@@ -375,6 +375,15 @@ def test_retry_after_is_seconds_or_a_date_on_the_receivers_clock(monkeypatch, as
     assert pace.may_post() == (not wait_s)
     now = wait_s
     assert pace.may_post()
+
+
+@pytest.mark.parametrize('status', [410, 429])
+def test_another_server_learns_the_wish_whatever_the_error_says(status):
+    hook = Webhook('http://127.0.0.1', 'whsec_' + 'A' * 32)
+    first, second = (webhook_pace.Pace('wms', hook) for _ in range(2))
+    first.take_answer(status, {'Retry-After': '60'})
+    second.take_records([first.with_wish(Delivery('wms', 1, '0', 'a', 'other words'))])
+    assert not second.may_post()
 
 
 @pytest.mark.parametrize('is_added_again', [True, False])

@@ -142,7 +142,7 @@ REQUESTS = st.one_of(
     st.builds(AnswerHelp, TEXT, TEXT, st.sampled_from(('take', 'retry', 'give_up')), TEXT),
     st.builds(SetEvacuation, TEXT, st.booleans()),
     st.builds(AcknowledgeAlert, TEXT, TEXT, TEXT),
-    st.builds(NoteDelivery, TEXT, st.builds(Delivery, TEXT, U8, TEXT, TEXT, TEXT)),
+    st.builds(NoteDelivery, TEXT, st.builds(Delivery, TEXT, U8, TEXT, TEXT, TEXT, U8, TEXT)),
     st.builds(SetHome, TEXT, TEXT, st.booleans()),
     st.builds(Pin, TEXT, TEXT, TEXT, st.booleans()),
 )

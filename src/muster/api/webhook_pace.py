@@ -4,14 +4,13 @@
 """Heeds a receiver that asks for no posts: for a while by `Retry-After`, or for good by 410.
 
 Its wish holds for events and notices alike. Other servers, and this one after a restart, learn it
-from the error in the webhook's records. A wait is a duration there, since their clocks may differ.
+from the webhook's records. A wait is a duration there, since their clocks may differ.
 """
 
 from __future__ import annotations
 
 import hashlib
 import math
-import re
 import time
 from collections import deque
 from collections.abc import Iterable, Mapping
@@ -19,12 +18,13 @@ from datetime import timezone
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 
+from msgspec.structs import replace
+
 from muster.core.types import NOTICES, SKIPPED, Delivery
 from muster.runtime.access.webhooks import Webhook
 
 LONGEST_WAIT_S = 86_400
 """[s] to which a `Retry-After` is cut: the longest delay in the schedule of Standard Webhooks."""
-_WAIT = re.compile(r'asks for a wait of (\d{1,5}) s\Z')
 
 
 class Pace:
@@ -33,11 +33,7 @@ class Pace:
     def __init__(self, name: str, hook: Webhook) -> None:
         self._names = (name, name + NOTICES)
         # A webhook that is added again has another secret, so the old refusal does not bind it.
-        mark = hashlib.sha256(hook.url.encode() + hook.key).hexdigest()[:8]
-        self._gone = (
-            f'the receiver answers with status 410, so its entry ({mark}) is disabled until the '
-            'webhook is added again or the event is skipped'
-        )
+        self._mark = hashlib.sha256(hook.url.encode() + hook.key).hexdigest()[:8]
         self._until = -math.inf
         self._seen: deque[Delivery] = deque(maxlen=8)
 
@@ -50,26 +46,36 @@ class Pace:
             return ''
         error = f'the receiver answers with status {status}'
         if status == HTTPStatus.GONE:
-            error = self._gone
-        elif (wait_s := _asked_wait_s(headers)) > 0:
-            error += f', and asks for a wait of {math.ceil(min(wait_s, LONGEST_WAIT_S))} s'
-        self._heed(error)
+            self._until = math.inf
+            error += (
+                f', so its entry ({self._mark}) is disabled until the webhook is added again or '
+                'the event is skipped'
+            )
+        elif (wait_s := math.ceil(min(_asked_wait_s(headers), LONGEST_WAIT_S))) > 0:
+            self._wait(wait_s)
+            error += f', and asks for a wait of {wait_s} s'
         return error
+
+    def with_wish(self, record: Delivery) -> Delivery:
+        """A record of a failure, with what the receiver still asks for."""
+        if not record.is_failing or self.may_post():
+            return record
+        if math.isinf(self._until):
+            return replace(record, disabled=self._mark)
+        return replace(record, wait_s=math.ceil(self._until - time.monotonic()))
 
     def take_records(self, records: Iterable[Delivery]) -> None:
         """Learn what any server was answered. Each version of a record counts once."""
         for record in records:
             if record.name in self._names and record not in self._seen:
                 self._seen.append(record)
-                self._heed(record.error)
+                if record.error == SKIPPED:
+                    self._until = -math.inf
+                else:
+                    self._wait(math.inf if record.disabled == self._mark else record.wait_s)
 
-    def _heed(self, error: str) -> None:
-        if error == SKIPPED:
-            self._until = -math.inf
-        elif error == self._gone:
-            self._until = math.inf
-        elif wait := _WAIT.search(error):
-            self._until = max(self._until, time.monotonic() + int(wait[1]))
+    def _wait(self, seconds: float) -> None:
+        self._until = max(self._until, time.monotonic() + seconds)
 
 
 def _asked_wait_s(headers: Mapping[str, str]) -> float:

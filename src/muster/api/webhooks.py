@@ -304,6 +304,6 @@ class _Sender:
         return answer is not None and answer.accepted
 
     async def _propose(self, record: Delivery) -> Response | None:
-        request = NoteDelivery(new_request_id(), record)
+        request = NoteDelivery(new_request_id(), self._pace.with_wish(record))
         (answer,) = await self._team.request_all([request], lambda response: None, PROPOSE_S)
         return answer

@@ -698,6 +698,10 @@ class Delivery(msgspec.Struct, frozen=True):
     """The server that delivers the next ones."""
     error: str = ''
     """Why the last attempt failed; empty if it did not."""
+    wait_s: int = 0
+    """[s] from this version on for which the receiver has asked for no posts."""
+    disabled: str = ''
+    """A hash of the webhook's address and secret, if the receiver has answered with 410."""
 
     @property
     def is_failing(self) -> bool:
