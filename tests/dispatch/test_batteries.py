@@ -180,3 +180,12 @@ def test_a_route_that_was_not_walked_is_not_learned_as_speed(tmp_path):
         learning = team.simulation.robots['r1'].coordinator.services.by_name['learning'].own.status
         (speed,) = (one for one in learning.values if one.quantity == 'speed')
         assert metres(team, 'r1', 'bay2') < 0.1 and speed.learned == pytest.approx(speed.stated)
+
+
+def test_a_robot_doubts_a_swapped_battery_as_a_real_one_does(tmp_path):
+    with plant(tmp_path, charges=[0.6]) as team:
+        team.run(12)
+        team.swap_battery('r1', 0.9)
+        for seconds, charge in (8, 0.6), (5, 0.9):
+            team.run(seconds)
+            assert team.client.status().robots['r1'].battery == pytest.approx(charge, abs=0.02)

@@ -66,8 +66,15 @@ def submit(team, spec):
     return team.client.perform('submit', spec=spec).task_id
 
 
+def swap_batteries(team, **charges):
+    """Also waits until the robots believe their gauges."""
+    for robot, charge in charges.items():
+        team.swap_battery(robot, charge)
+    team.run(6)  # The doubt lasts no longer than the team has run.
+
+
 def test_a_robot_charges_on_order_between_its_tasks_and_only_once(team):
-    team.swap_battery('r1', 0.6)
+    swap_batteries(team, r1=0.6)
     first = team.client.submit('go_to', ['e'], robot='r1')
     team.run(4)
     team.client.perform('charge_now', robot='r1')
@@ -81,9 +88,7 @@ def test_a_robot_charges_on_order_between_its_tasks_and_only_once(team):
 
 
 def test_robots_that_are_ordered_to_one_dock_charge_one_after_the_other(team):
-    for robot in 'r1', 'r2':
-        team.swap_battery(robot, 0.85)
-    team.run(2)
+    swap_batteries(team, r1=0.85, r2=0.85)
     for robot in 'r1', 'r2':
         team.client.perform('charge_now', robot=robot)
     full = set()
@@ -94,9 +99,7 @@ def test_robots_that_are_ordered_to_one_dock_charge_one_after_the_other(team):
 
 
 def test_a_robot_that_waits_for_its_ordered_charge_leaves_work_to_others(team):
-    for robot, battery in ('r1', 0.35), ('r2', 0.7):
-        team.swap_battery(robot, battery)
-    team.run(2)
+    swap_batteries(team, r1=0.35, r2=0.7)
     team.client.perform('charge_now', robot='r1')
     team.run_until(lambda: team.battery('r1') > 0.4, timeout=60)
     team.client.perform('charge_now', robot='r2')
@@ -106,9 +109,8 @@ def test_a_robot_that_waits_for_its_ordered_charge_leaves_work_to_others(team):
 
 
 def test_a_dead_dock_ends_an_order_to_charge(team):
-    team.swap_battery('r1', 0.8)
     team.power_dock('dock', False)
-    team.run(2)
+    swap_batteries(team, r1=0.8)
     team.client.perform('charge_now', robot='r1')
     assert team.client.submit('go_to', ['e'], robot='r1').wait(150).state is TaskState.DONE
     team.run(60)

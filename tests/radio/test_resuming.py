@@ -207,10 +207,11 @@ def test_a_nearly_empty_robot_finishes_a_once_step_and_sits_where_it_has_radio(t
 def test_a_nearly_empty_robot_sits_down_during_an_evacuation(tmp_path):
     world = with_places(HALL, seat=(3, 2, 'seat', 'near'), out=(17, 0, 'evacuation', 'east'))
     with Workshop(tmp_path, world, members={'motion': BATTERY | {'sit_below': 0.05}}) as team:
-        team.client.evacuate()
-        team.run(2)
+        team.run(11)
         team.swap_battery('r1', 0.055)
-        team.run(15)
+        team.run(8)  # It believes that charge after 10 s.
+        team.client.evacuate()
+        team.run(17)
         assert metres(team.pose('r1'), 3, 2) < 0.3
         assert [one.subject for one in team.alerts('evacuation_incomplete')] == ['r1']
 

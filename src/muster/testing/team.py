@@ -371,7 +371,8 @@ class VirtualTeam:
         return self._robot(robot).body.battery.level
 
     def swap_battery(self, robot: RobotId, charge: float = 1.0, *, like_g1: bool = False) -> None:
-        """Put another battery into a robot. A G1's shows whole percent, and tapers above 80 %."""
+        """Put another battery into a robot, which doubts the new charge for up to 10 s, as a real
+        one does. A G1's battery shows whole percent, and tapers above 80 %."""
         if not 0 <= charge <= 1:
             raise ConfigurationError(f'charge is {charge}, but must be from 0 to 1')
         with self._link.lock:

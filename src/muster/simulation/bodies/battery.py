@@ -33,7 +33,6 @@ class Battery:
         self.capacity_j = capacity_j
         self.gauge_step, self.taper_above = 0.0, 1.0
         self.dead_docks: set[Pose2D] = set()
-        self.swaps = 0
         self.false_reading: float | None = None
         """What a faulty gauge shows at present."""
         self._agenda = agenda
@@ -67,7 +66,6 @@ class Battery:
     def swap(self, level: float) -> None:
         """Become another battery with this charge."""
         self._level, self._since = level, self._agenda.now
-        self.swaps += 1
 
     def draw(self, watts: float) -> None:
         """From now on, this much flows out; in, if negative."""

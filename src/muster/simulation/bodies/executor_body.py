@@ -46,7 +46,7 @@ from muster.execution.execution import Execution, Limits
 from muster.execution.executor import IDLE, NotHereError, SkillExecutor, refusal
 from muster.execution.results import MOST_FILES
 from muster.execution.senses.alerts import InputAlerts
-from muster.execution.senses.battery import BatteryGauge, BatteryReading
+from muster.execution.senses.battery import BatteryReading
 from muster.execution.senses.inputs import BATTERY, BODY_LIMITS, IS_FALLEN, LEVEL, ODOMETRY, Setup
 from muster.execution.senses.locator import Fix, Locator
 from muster.execution.senses.senses import Senses
@@ -113,7 +113,6 @@ class ExecutorBody(SimulatedBody):
         """Both are None while the process is dead."""
         self._odometry, self._gauge = Input[tuple[Pose2D, Twist2D]](), Input[float]()
         self._fallen, self._level = Input[bool](), Input[str]()
-        self._swaps = 0
         self.needs = Needs()
         """What it has last asked of doors and lifts."""
         self._limits = Input[tuple[str, ...]]()
@@ -365,8 +364,6 @@ class ExecutorBody(SimulatedBody):
 
     def _hear_battery(self, charge: float, stamp_s: float) -> None:
         """A robot does not read the stamp of this message."""
-        if self._swaps != self.battery.swaps:  # A swap is known at once, as after a restart.
-            self._swaps, self._senses.battery = self.battery.swaps, BatteryGauge()
         self._senses.battery.read(BatteryReading(charge), self._agenda.now, scale=1.0)
 
     def _check_inputs(self) -> None:
