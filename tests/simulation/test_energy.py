@@ -18,7 +18,7 @@ from muster.simulation.agenda import Agenda
 from muster.simulation.bodies import body as bodies
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.body import Body
-from muster.simulation.referees.energy import TOLERANCE, EnergyReferee
+from muster.simulation.referees.energy import DOUBTS_S, TOLERANCE, EnergyReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
 
 MOTION = MotionProfile(
@@ -129,6 +129,16 @@ def test_a_dock_that_two_robots_go_to_is_noticed() -> None:
         energy.charge_began('r2', 'dock')
     energy.charge_ended('r1', 'dock')
     energy.charge_began('r2', 'dock')
+
+
+def test_a_sudden_loss_excuses_new_work_only_while_it_may_be_doubted() -> None:
+    patient, start = Patient(1.0), StartTask('t', 1, GO_FAR)
+    for level in (1.0, 0.1):
+        patient.energy.gauge_read('r1', level)
+    patient.energy.work_began('r1', start, Pose2D(0.0, 0.0), 0.1)
+    patient.agenda.run(DOUBTS_S + 1.0)
+    with pytest.raises(InvariantViolationError, match='r1 begins t'):
+        patient.energy.work_began('r1', start, Pose2D(0.0, 0.0), 0.1)
 
 
 def test_work_that_leaves_too_little_for_the_way_home_is_noticed() -> None:

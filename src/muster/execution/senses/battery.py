@@ -50,11 +50,6 @@ class BatteryGauge:
         self._claim: tuple[float, float] | None = None
         """The charge that is in doubt, and since when the readings have told it."""
 
-    @property
-    def is_in_doubt(self) -> bool:
-        """The newest reading differs from `charge` by more than a battery can change."""
-        return self._claim is not None
-
     def is_known(self, now: float) -> bool:
         """The newest message held a valid reading, and is recent."""
         return now - self._read_at <= SILENCE_S

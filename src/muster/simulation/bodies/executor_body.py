@@ -364,6 +364,7 @@ class ExecutorBody(SimulatedBody):
 
     def _hear_battery(self, charge: float, stamp_s: float) -> None:
         """A robot does not read the stamp of this message."""
+        self._energy.gauge_read(self.robot, self.battery.level)
         self._senses.battery.read(BatteryReading(charge), self._agenda.now, scale=1.0)
 
     def _check_inputs(self) -> None:
@@ -464,9 +465,7 @@ class ExecutorBody(SimulatedBody):
             return
         if not (is_charge(start) or is_errand(start) or is_driven or is_returning):
             if not start.task_id.startswith(LET_GO):  # It frees the hands, perhaps to charge.
-                gauge = self._senses.battery  # It doubts a sudden loss until that has lasted.
-                level = max(self.battery.level, gauge.charge * gauge.is_in_doubt)
-                self._energy.work_began(self.robot, start, self.pose, level)
+                self._energy.work_began(self.robot, start, self.pose, self.battery.level)
             self._referee.count_execution(self.robot, start)
         self._occupy(start)
         self._wake(REACTION_S)

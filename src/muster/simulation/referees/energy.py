@@ -25,6 +25,8 @@ NEARLY_FLAT, WARNS_S = 0.03, 10.0
 TOLERANCE = 0.05
 """[0..1] by which a battery may have sunk between the look at it and the beginning of the work:
 reports take time, processes stall, and robots stand and wait for those whom they set out with."""
+DOUBTS_S = 12.0
+"""[s] for which a robot may doubt a loss of more than that, and wait for its next reading."""
 
 
 class EnergyReferee:
@@ -42,6 +44,10 @@ class EnergyReferee:
         self.own: dict[RobotId, MotionProfile] = {}
         """Of robots that are unlike the others."""
         self._warned: set[RobotId] = set()
+        self._read: dict[RobotId, float] = {}
+        """The true charge at each robot's last reading."""
+        self._lost: dict[RobotId, tuple[float, float]] = {}
+        """When a reading first followed a sudden loss, and the true charge before that."""
         self._low_since: dict[RobotId, float] = {}
         self._motion = motion
         self._agenda = agenda
@@ -74,6 +80,16 @@ class EnergyReferee:
         metres = sum(map(self._roadmap.distance, [pose, *stops], stops))
         return max(0.1, metres / self.motion_of(robot).speed + self.work_s(spec))
 
+    def gauge_read(self, robot: RobotId, level: float) -> None:
+        """A reading has reached a robot whose true charge is `level`."""
+        if level < (before := self._read.get(robot, level)) - TOLERANCE:
+            self._lost[robot] = self._agenda.now, self._believable(robot, before)
+        self._read[robot] = level
+
+    def _believable(self, robot: RobotId, level: float) -> float:
+        at, before = self._lost.get(robot, (-math.inf, level))
+        return max(level, before) if self._agenda.now - at <= DOUBTS_S else level
+
     def work_began(self, robot: RobotId, start: StartTask, pose: Pose2D, level: float) -> None:
         """The battery lasts for it, and for the way to a dock."""
         if not self._docks or not self.motion_of(robot).charge_w:
@@ -83,7 +99,7 @@ class EnergyReferee:
         home_m = home_m if math.isfinite(home_m) else 0.0
         needed_j = self.joules(robot, pose, start.spec) + self._walk_j(robot, home_m)
         motion = self.motion_of(robot)
-        left = level - needed_j / motion.battery_j
+        left = self._believable(robot, level) - needed_j / motion.battery_j
         if left < motion.battery_reserve - TOLERANCE:
             self._fail(
                 f'{robot} begins {start.task_id} with a charge of {level:.1%}, which would leave '
