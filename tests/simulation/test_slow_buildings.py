@@ -41,6 +41,8 @@ def test_a_robot_keeps_its_call_until_a_busy_lift_comes(tmp_path):
         order = team.client.submit('go_to', ['room_top'])
         team.run(145)
         assert [one.subject for one in team.client.alerts()] == ['r1']
+        assert building.is_held_by_people('lift', 'r1', 'low')
+        assert not building.is_held_by_people('lift', 'r1', 'top')
         team.run(60)
         task = team.client.task(order.id)
         assert (task.state.name, task.attempt) == ('DONE', 1)

@@ -373,11 +373,7 @@ class Causes:
         if not self._is_at(name, truth.tracks[robot].pose, AT_THING_M):
             return set()
         is_coming = name in (*building.moving_lifts, *building.opening_doors)
-        is_coming |= (
-            building.is_awaited(name, truth.bodies[robot].needs)
-            if robot in truth.bodies
-            else False
-        )
+        is_coming |= building.is_held_by_people(name, robot, truth.tracks[robot].pose.level)
         down = filter(truth.is_immobile, truth.bodies.keys() - {robot})
         found = {x for x in down if self._is_at(name, truth.tracks[x].pose, IN_THE_WAY_M)}
         return found | only_if(truth.held(name, Fact.BROKEN), name) | only_if(is_coming, TIME)

@@ -111,10 +111,13 @@ class Building:
         if now - call.since >= (self.early_s if call.is_ride else self.busy_s).get(call.lift, 0.0):
             self._lifts.call(call.lift, call.level)
 
-    def is_awaited(self, lift: str, needs: Needs) -> bool:
-        """Whether a robot calls a lift that is not yet open on that level."""
-        open_at = dict(zip(self._lift_names, self._lifts.open_at(), strict=True))
-        return needs.lift == lift and open_at.get(lift) != needs.level
+    def is_held_by_people(self, lift: str, robot: RobotId, level: str) -> bool:
+        """Whether people hold a lift that is called to a robot's true level, or sent from it."""
+        call = self._calls.get(robot)
+        if call is None or call.lift != lift or not (call.is_ride or call.level == level):
+            return False
+        is_there = self._lifts.open_at()[self._lift_names.index(lift)] == call.level
+        return not is_there and bool((self.early_s if call.is_ride else self.busy_s).get(lift))
 
     def lose(self, robot: RobotId) -> None:
         """Note that a robot's process has died."""

@@ -40,7 +40,6 @@ from muster.core.health.handicaps import Handicap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskId, TaskSpec
 from muster.execution.authority import Authority
-from muster.execution.building_status import Needs
 from muster.execution.controller import LEAST_BATTERY, MOTION_TIMEOUT_S, BodyController, Settings
 from muster.execution.execution import Execution, Limits
 from muster.execution.executor import IDLE, NotHereError, SkillExecutor, refusal
@@ -113,8 +112,6 @@ class ExecutorBody(SimulatedBody):
         """Both are None while the process is dead."""
         self._odometry, self._gauge = Input[tuple[Pose2D, Twist2D]](), Input[float]()
         self._fallen, self._level = Input[bool](), Input[str]()
-        self.needs = Needs()
-        """What it has last asked of doors and lifts."""
         self._limits = Input[tuple[str, ...]]()
         self.inputs: dict[str, Input[Any]] = {
             ODOMETRY: self._odometry,
@@ -403,7 +400,6 @@ class ExecutorBody(SimulatedBody):
             self._terrain.building.show(status, now)
         commands = controller.step(now, now)
         output = commands.output
-        self.needs = output.needs
         self._terrain.building.ask(self.robot, output.needs)
         step, self._is_keeping_place = output.step, output.is_keeping_place
         if output.execution is not None:
