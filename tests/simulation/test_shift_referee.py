@@ -111,6 +111,19 @@ def test_an_alert_without_a_cause_is_false(queue, code, kind, name, facts):
     assert queue.referee.found[finding.FALSE_ALERT] == before + 1
 
 
+def test_only_the_robot_whose_clock_is_wrong_may_say_so():
+    run = ShiftRun(in_the_rooms(order(1.0, 'east', 'r2', 'hold', duration_s=70.0)))
+    run.team.seconds = 8.0
+    run.run()
+    run.team.robots['r2'].set_wall_clock(3600.0)
+    run.referee.only_counts = True
+    for robot, false_alerts in ('r2', 0), ('r1', 1):
+        for is_active in (True, False):
+            run.team.shared.on_published(robot, Warn('clock_differs', is_active, 'any words'))
+            run.referee.check()
+        assert run.referee.found[finding.FALSE_ALERT] == false_alerts
+
+
 def test_an_alert_is_true_although_no_look_has_met_its_wait(queue):
     facts = Facts(Condition.WAITING, Wait(WaitKind.FLOOR))  # The robot itself names r2.
     cause = Cause(Subject('robot', 'r1'), 'a short wait', facts=facts)

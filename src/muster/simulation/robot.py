@@ -191,7 +191,6 @@ class SimulatedRobot:
     _busy_until: float = 0.0
     lives: int = 0
     _wall_set_by_s: float = 0.0
-    was_clock_set: bool = False
     _backlog: list[Event] = field(default_factory=list)
     _unheard: list[Reply | Report | Warn] = field(default_factory=list)
     """What clients get when the radio returns."""
@@ -247,10 +246,14 @@ class SimulatedRobot:
     def now(self) -> Instant:
         return self.clock.read(self.shared.agenda.now)
 
+    @property
+    def wall_s(self) -> float:
+        """What its wall clock shows."""
+        return self.now().node + self._wall_set_by_s
+
     def set_wall_clock(self, by_s: float) -> None:
         """A process that runs goes on with the time that it read at its start."""
         self._wall_set_by_s += by_s
-        self.was_clock_set = True
         if self.host is not None:
             self.host.time.wall_set_by_s = self._wall_set_by_s
 

@@ -164,9 +164,8 @@ class Alerts:
             case 'caught_in_area':  # It explains no wait.
                 is_lost = truth.held(name, Fact.DISPLACED, Fact.OFF_THE_FLOOR, Fact.INPUT_FAILED)
                 return only_if(is_lost or self._is_at_area(name, cause.text), code)
-            case 'clock_differs':
-                was_set = any(one.was_clock_set for one in truth.run.robots.values())
-                return only_if(was_set or truth.orders.has('set_time'), code)
+            case 'clock_differs':  # It explains no wait.
+                return only_if(truth.held(name, Fact.WRONG_CLOCK), code)
             case _ if not truth.run.has_crew:
                 truth.omit('I16', f'for the alert {code}')
                 return {code, name}

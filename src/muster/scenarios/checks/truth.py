@@ -17,6 +17,7 @@ from collections.abc import Container, Iterator, Sequence
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.floor.geometry import to_line
 from muster.core.ledger.task import Task
+from muster.core.membership.clocks import TOLERANCE_S
 from muster.core.stations import OUT_OF_SERVICE
 from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, StepStatus, TaskId, separation
 from muster.execution.people.memory import KEEP_S
@@ -60,6 +61,8 @@ class Fact(enum.Enum):
     CROSSING = enum.auto()
     """It is cut off at a marked area or lift, and not yet overdue."""
     SLOW_DISK = enum.auto()
+    WRONG_CLOCK = enum.auto()
+    """Its wall clock differs from team time."""
     SITE_DELAYED = enum.auto()
     """The file of a site is still on its way to it."""
     FALLEN = enum.auto()
@@ -185,6 +188,8 @@ class Truth:
         for name in run.robots:
             facts += [(Fact.CUT_OFF, name)] * (run.links.linked_s(name) <= PERIOD_S)
         self._seen |= dict.fromkeys(facts, self.now)
+        for name in filter(self._has_wrong_clock, run.robots):
+            self.note(name, Fact.WRONG_CLOCK)
         for name, track in self.tracks.items():
             if not self.holds(name, Fact.SILENT, Fact.CUT_OFF):
                 track.heard_pose, track.heard_at = track.pose, self.now
@@ -362,6 +367,13 @@ class Truth:
             Fact.LOADED: bool(load),
             Fact.RUN_DOWN: body.battery.level < robot.config.own_motion.charge_below,
         }
+
+    def _has_wrong_clock(self, name: RobotId) -> bool:
+        """A robot that is cut off may have missed a correction, and goes by the time it has."""
+        robot, times = self.run.robots[name], [self.run.node_time]
+        if robot.host is not None and self.held(name, Fact.CUT_OFF):
+            times.append(robot.host.time.of(robot.now()).node)
+        return any(abs(robot.wall_s - one) > TOLERANCE_S - PERIOD_S for one in times)
 
     def _has_restarted_elsewhere(self, name: RobotId) -> bool:
         """Whether a robot still stands where it has restarted after an unheard walk, and that is
