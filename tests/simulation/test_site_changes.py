@@ -8,6 +8,7 @@ from functools import partial
 
 import pytest
 
+from muster.core.floor.geometry import to_line
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import (
     ApplySite,
@@ -114,8 +115,13 @@ def test_a_rename_stops_no_attempt_and_keeps_a_lane_closed(squads):
     assert [step.stops[0].place for step in task.spec.steps] == ['lobby', 'ward_7']
     assert (task.state, task.attempt) == (TaskState.DONE, 1)
     assert run.ledger.closed_lanes == {('lobby', 'ward_7')}
-    # Near a closure the traffic controller leads it, and may use the rows beside the far lane.
-    assert min(at.y for one in seen.values() if 14 < (at := one['r0'][0]).x < 16) > 5
+    # The traffic controller leads it by the open lanes, or the two rows of spots beside them.
+    rows_m = 2 * (run.robots['r0'].config.floor.config.spacing_m + 0.15)
+    detour = [complex(*PLACES[name]) for name in 'abedc']
+    walked = [complex(one['r0'][0].x, one['r0'][0].y) for one in seen.values()]
+    assert max(to_line(at, detour) for at in walked) < rows_m + 0.2  # It cuts two corners.
+    assert min(at.imag for at in walked if 13 < at.real < 17) > PLACES['e'][1] - rows_m - 0.05
+    assert min(at.imag for at in walked if 10.5 < at.real < 19.5) > 2.5
     assert run.bites['alerts: unknown_work'] == run.bites['alerts: files_differ'] == 0
 
 
