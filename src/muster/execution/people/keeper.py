@@ -204,7 +204,9 @@ class PeopleKeeper:
         return step
 
     def _note_stop(self, step: SkillStep) -> None:
-        stop = self._stop = next(iter(step.stops or step.path[-1:]), None)
+        stop = next(iter(step.stops or step.path[-1:]), None)
+        if stop != self._stop:  # The new one may lie away from the person.
+            self._stop, self._stopped = stop, None
         if stop is None or self.wait_at is None:
             self.taken_stop = None
         elif any(abs(at - complex(stop.x, stop.y)) < IN_WAY_M for at in self._people.standing):
@@ -214,8 +216,10 @@ class PeopleKeeper:
         """Slow the final command. Turning on the spot is always allowed."""
         here, velocity = view.pose, complex(step.command.vx, step.command.vy)
         if not velocity:
-            self._note(self._stopped[0] if self._stopped and self._yields(view) else None)
-            self.is_slowed = self._stopped is not None
+            # A walk may pause for a step, as to aim anew. That does not end the wait.
+            self.is_slowed = self._yields(view)
+            is_kept = self.is_slowed or (bool(step.path) and self._is_still_stopped(view))
+            self._note(self._stopped[0] if self._stopped and is_kept else None)
             return step
         if view.people is None:
             self.is_slowed = False
@@ -271,7 +275,10 @@ class PeopleKeeper:
     def _yields(self, view: BodyView) -> bool:
         """Within the separation no other direction is worth trying, so the body needs no floor
         until the person has left."""
-        if not (self._stopped and self.stood_s > YIELDS_S and self._config.separation_m):
+        return self.stood_s > YIELDS_S and self._is_still_stopped(view)
+
+    def _is_still_stopped(self, view: BodyView) -> bool:
+        if not (self._stopped and self._config.separation_m):
             return False
         walk = self._stopped[0]
         if self.wait_at and (offset := complex(self.wait_at.x, self.wait_at.y) - walk.at):

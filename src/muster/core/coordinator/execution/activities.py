@@ -122,7 +122,7 @@ ACTIVITIES = (
         Errands.must_leave_zone,
         Errands.leave_zone,
         holds=True,
-        reason_to_end=lambda x, _: x.way.reason_to_end_way_out(),
+        reason_to_end=Errands.reason_to_end_way_out,
     ),
     Row(
         Activity.TURN_BACK,

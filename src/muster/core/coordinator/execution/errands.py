@@ -312,6 +312,14 @@ class Errands:
             return self.way.step_out(here, now)
         return self.exit.set_out(self.waiting.body, now)
 
+    def reason_to_end_way_out(self, running: Running) -> str:
+        """Any spot outside will do, so the robot does not wait for a person to leave its goal."""
+        if self.waiting.is_stalled_by_person(self.now.work):
+            if not self.must_leave_zone():
+                return 'it is out of the way'
+            self.way.avoid_refuge(running.spec.stops[0].pose)
+        return self.way.reason_to_end_way_out()
+
     def let_go(self) -> Running | None:
         """A stopped body moves no hands, so it is asked again after its release."""
         return None if self.state.is_stopped else self.unloading.let_go_again()

@@ -83,7 +83,7 @@ class RightOfWay:
         self._refuge: Pose2D | None = None
         """The goal of the newest way out of the zone that the body is in, unless it is barred."""
         self._barred_refuge: Pose2D | None = None
-        """One that lies behind a robot which waits in that zone."""
+        """One that lies behind a robot which waits in that zone, or behind a person."""
         self._set_out_at = -math.inf
         self._ways_made = 0
         """Counts on with the numbers of reservations, for the body may know some from a life in
@@ -257,9 +257,15 @@ class RightOfWay:
         elif self._refuge and now - self._set_out_at > STALL_S:  # Earlier, it is the last walk's.
             self._refuge, self._barred_refuge = None, self._refuge
 
+    def avoid_refuge(self, refuge: Pose2D) -> None:
+        """Take that a person keeps the body from a refuge. If the other side is blocked too, the
+        robot stays, so that an alert calls for help."""
+        if self._seen.is_inside and self._barred_refuge is None:
+            self._refuge, self._barred_refuge = None, refuge
+
     def reason_to_end_way_out(self) -> str:
         """Return why the walk to a refuge must end, or nothing."""
-        return BLOCKED_INSIDE if self._barred_refuge and not self._refuge else ''
+        return 'its exit is blocked' if self._barred_refuge and not self._refuge else ''
 
 
 def urgency_of(running: Running | None, ledger: Ledger) -> Urgency:

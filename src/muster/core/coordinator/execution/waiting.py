@@ -152,6 +152,9 @@ class Waiting:
         usual_s = expected_s(self.wait, self._config.roadmap.rules)
         return self._headway.seconds(now) > usual_s + STALL_S
 
+    def is_stalled_by_person(self, now: float) -> bool:
+        return self.wait is not None and self.wait.kind is WaitKind.PERSON and self.is_stalled(now)
+
     @property
     def is_blocked_by_teammate(self) -> bool:
         """The body has long waited for floor that one robot holds."""
