@@ -350,12 +350,13 @@ class FloorService:
         ):
             return
         self._grant, self._contact, self._seeks_at = grant, sender, now + SEEK_S + STANDING_S
-        contact_at, top = grant.heard_at, self._top()
+        contact_at, beat_s, top = grant.heard_at, 0.0, self._top()
         if sender == self._me and top is not None:  # A leader answers itself without any radio.
             contact_at = min(contact_at, top.raft.quorum_heard_at(now))
+            beat_s = top.raft.config.heartbeat_when(math.inf)
         self._crossing.follow(coordinator, grant, now)
         retreat_m = coordinator.config.radio.retreat_m
-        self.outbox.grant_floor(self._crossing.permit(grant, contact_at, retreat_m))
+        self.outbox.grant_floor(self._crossing.permit(grant, contact_at, beat_s, retreat_m))
         coordinator.heed_traffic(grant)
         self.due = self._reports_at = -math.inf
 

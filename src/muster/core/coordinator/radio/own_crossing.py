@@ -73,15 +73,19 @@ class OwnCrossing:
             work=coordinator.floor.attempt,
         )
 
-    def permit(self, grant: FloorGrant, contact_at: float, retreat_m: float) -> GrantFloor:
-        """Return a grant with the bounds that hold if no further answer comes."""
+    def permit(
+        self, grant: FloorGrant, contact_at: float, beat_s: float, retreat_m: float
+    ) -> GrantFloor:
+        """Return a grant with the bounds that hold if no further answer comes. A leader is in
+        contact only every `beat_s`, when a majority answers its heartbeat."""
         contact_at = self._contact_at = max(self._contact_at, contact_at)
+        lapses_at = min(grant.heard_at, contact_at + beat_s) + LAPSE_S
         if (one := self._active) is not None:
             until = one.since + one.seconds
             offline = OfflinePermit(contact_at, until, CROSSING_M, one.speed, is_crossing=True)
-            return GrantFloor(grant, max(until, grant.heard_at + LAPSE_S), offline)
+            return GrantFloor(grant, max(until, lapses_at), offline)
         if not grant.may_retreat:
-            return GrantFloor(grant, grant.heard_at + LAPSE_S)
+            return GrantFloor(grant, lapses_at)
         bound = MotionBound.of_retreat(retreat_m)
         offline = OfflinePermit(
             contact_at,
