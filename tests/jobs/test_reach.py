@@ -186,6 +186,20 @@ def test_a_fallen_robot_holds_a_command_up_until_its_floor_is_cleared(tmp_path, 
         plant.finish(order)
 
 
+def test_a_mission_is_not_begun_again_while_a_paused_robot_is_within_reach(tmp_path):
+    fields = {'stations': {'press': {'reach_m': 2}}, 'progress': {'station': {'give_back_s': 10}}}
+    with Plant(tmp_path, 'aa', **fields) as plant:
+        plant.finish(plant.client.submit('go_to', ['s1'], robot='r2'))
+        plant.client.pause_robot('r2')
+        steps = step('go_to', 'conveyor'), CYCLE | {'command': 'dispense', 'transfer': 'to_robot'}
+        order = plant.client.submit_mission(steps)
+        assert 'r2' in plant.alert('station_blocked').text
+        assert plant.client.task(order.id).attempt == 1
+        plant.client.resume_robot('r2')
+        run_cycle(plant, 1)
+        plant.finish(order)
+
+
 def test_a_command_is_not_sent_once_a_robot_has_fallen_into_the_reach(tmp_path):
     with shop(tmp_path) as plant:
         plant.finish(plant.client.submit('go_to', ['s1'], robot='r2'))

@@ -321,7 +321,9 @@ class _Review:
             return None
         first = task.spec.first_step
         wait = wait_for_load(state, task) or wait_for_occupants(state, task, first, job.visits)
-        wait = wait or reach.wait_for_reach(state, task, first, job.visits)
+        # An attempt that begins further back would only get to the same wait again.
+        reached = min(task.progress.step, len(task.spec.steps) - 1) if task.progress else 0
+        wait = wait or reach.wait_for_reach(state, task, max(first, reached), job.visits)
         step = steps_of(task.spec)[first] if first else None
         if wait or not (step and step.command and state.all_have(Feature.LOAD_MOVES)):
             return wait
