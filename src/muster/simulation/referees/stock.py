@@ -18,7 +18,7 @@ A change that nobody could sense is excused until somebody could:
 
 Somebody could sense it once a robot holds the load, or has looked for it in vain where it
 was, and once a person has truly reported the load, or the count of the station. A report of a load
-says nothing about a station that has never known its name.
+says nothing about a station that has never known its name, and neither does a grasp.
 
 Counts are judged only where a scenario or a test supplies the loads. Loads that have no body in
 the simulation, such as those of a dispenser, are not judged.
@@ -35,6 +35,7 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.status.loads import shown_loads
 from muster.core.ledger.commands import ApplyRequest, Command
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.loads.counts import has_unknown
 from muster.core.ledger.loads.table import LoadRecord, Location
 from muster.core.loads import CARRY, LIES_AT_M, PICK, UNDER_WAY, LoadEvent, named_load
 from muster.core.stations import MOST_MISSES
@@ -86,6 +87,10 @@ class StockChecker(Checker):
         self._stir()
         before, after = place_at(self._run, move.before), place_at(self._run, move.after)
         if move.how == 'grasp' and self._unsensed.grasp(move.name, before):
+            ledger = self._run.ledger
+            is_new = before in ledger.stations and move.name not in ledger.loads.rows
+            if is_new and has_unknown(ledger, before):
+                self._unsensed.mistake(before)
             move = move._replace(before=None)  # The team has never counted it there.
         if move.how in ('person', 'fall', 'slip'):
             self._unsensed.move(move.name, before, after)

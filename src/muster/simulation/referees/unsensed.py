@@ -58,6 +58,11 @@ class UnsensedChanges:
         self._places[place].added.discard(name)
         return was_added
 
+    def mistake(self, place: str) -> None:
+        """A robot has taken a load that came unnoticed, and whose name the team did not know. It
+        passes for one of those that were counted without their names."""
+        self._places[place].overstated -= 1
+
     def locate(self, name: str) -> None:
         """A person has truly said where a load is. That does not say where it came from."""
         self.loads.discard(name)
