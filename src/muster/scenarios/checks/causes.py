@@ -193,6 +193,8 @@ class Causes:
                 return self._of_machine(by)
             case WaitKind.STATION:
                 return self._of_station(task, wait)
+            case WaitKind.LOAD if by in truth.tasks:
+                return only_if(any(one.into for one in truth.tasks[by].spec.steps), by)
             case WaitKind.LOAD:
                 return only_if(truth.run.terrain.parcels.all_held_by(by), by)
             case WaitKind.CONTACT:
