@@ -100,8 +100,8 @@ class Feature(enum.IntFlag):
     """Stations count the moves in the table of loads, and tasks claim where that has their loads.
     Also `Task.findings`, `Cargo.is_kept` and `Station.occupants`."""
     KEPT_FACTS = enum.auto()
-    """`RobotOrders.control`, the record of a revival, hand-overs of earlier attempts, and the
-    misses of an ended task."""
+    """`RobotOrders.control`, the record of a revival, hand-overs of earlier attempts, the misses
+    of an ended task, and the parts of a kit."""
     REACH = enum.auto()
     """`StationConfig.reach`, `SetFloor.in_reach`, `Step.may_stay`, `Access.containers` and
     `LedgerState.containers`."""

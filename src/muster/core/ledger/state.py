@@ -30,7 +30,7 @@ from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.section import Section
 from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.ledger.task_index import TaskIndex, oldest_first
-from muster.core.loads import with_default_transfers
+from muster.core.loads import named_load, with_default_transfers
 from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
 from muster.core.queues import MOST_OVERTAKEN as MOST_OVERTAKEN  # released under this name
@@ -701,6 +701,8 @@ class LedgerState:
         self.has_successors = bool(self.index.successors)
         is_job = bool(task.spec.steps or self.stations)
         is_job = is_job or (task.id in self.job_records and self.all_have(Feature.LOAD_MOVES))
+        if self.loads.filled and not is_job and self.all_have(Feature.KEPT_FACTS):
+            is_job = bool(named_load(task.spec.parameters))  # It may be part of a kit.
         if is_job and not task.order and self.all_have(Feature.JOBS):
             self.changed_jobs[task.id] = None
 

@@ -26,6 +26,7 @@ from muster.core.ledger.commands import (
     ReturnTask,
     TradeTasks,
 )
+from muster.core.ledger.loads.kits import kit_flaw
 from muster.core.ledger.missions import finish_step, needs_team_ledger, next_attempt
 from muster.core.ledger.setbacks import note_setback
 from muster.core.ledger.state import Applied, Change, LedgerState
@@ -307,6 +308,9 @@ def _leave(
         if task.trouble == trouble != '':
             return Applied((_of(task, 'task_troubled', trouble),))
         return Applied()
+    if not task.trouble and (flaw := kit_flaw(state, task, len(task.spec.steps) - 1)):
+        state.move(task, TaskState.FAILED, detail=flaw, ended_at=at)
+        return Applied((_of(task, 'task_failed', flaw, outcome=Outcome.TASK_FAILED.name),))
     if not task.trouble:
         done = state.move(task, TaskState.DONE, detail=detail, ended_at=at)
         found = {'result': msgspec.to_builtins(done.result)} if done.result else {}

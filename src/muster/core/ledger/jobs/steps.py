@@ -20,6 +20,7 @@ from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import make_tasks
 from muster.core.ledger.loads.history import container_of, newest_of
+from muster.core.ledger.loads.kits import kit_flaw
 from muster.core.ledger.loads.table import Location
 from muster.core.ledger.missions import end_step, set_step_status
 from muster.core.ledger.state import Change, LedgerState
@@ -76,6 +77,7 @@ def apply_conditions(state: LedgerState, task: Task, index: int, at: float) -> l
         if not is_needless and all(holds(one, steps, task.result) for one in step.when):
             _inputs(task, step)
             flaw = _container_flaw(state, task, step) or _hand_over_flaw(state, task, index)
+            flaw = flaw or kit_flaw(state, task, index)
             return end_step(state, task, index, StepStatus.FAILED, at, detail=flaw) if flaw else []
     except MissingValueError as error:
         return end_step(state, task, index, StepStatus.FAILED, at, detail=str(error))

@@ -21,6 +21,7 @@ from msgspec.structs import replace
 from muster.core.ledger.cargo import taken_in
 from muster.core.ledger.loads.counts import change_stock, follow_moves, note_miss, take_unknown
 from muster.core.ledger.loads.history import newest_of
+from muster.core.ledger.loads.kits import wait_for_kit
 from muster.core.ledger.loads.table import LoadRow, Location
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.receipts import task_number
@@ -71,13 +72,16 @@ def load_of(task: Task, index: int) -> str:
 
 
 def wait_for_load(state: LedgerState, task: Task) -> Wait | None:
-    """Return the wait for a robot that still holds a load which the task is to take."""
+    """Return the wait for a robot that still holds a load which the task is to take, or for the
+    mission whose kit that load is part of."""
     kept = [one for one in state.loads.under_way.values() if one.report.is_kept]
-    steps = steps_of(task.spec) if kept else ()
+    steps = steps_of(task.spec) if kept or state.loads.filled else ()
     ahead = (n for n in range(task.spec.first_step, len(steps)) if steps[n].kind in (PICK, CARRY))
-    names = {load_of(task, index) for index in ahead}
-    row = next((x for x in kept if x.name in names and x.location == Location.ROBOT), None)
-    return None if row is None else Wait(WaitKind.LOAD, row.holder, row.name)
+    names = {index: load_of(task, index) for index in ahead}
+    for row in kept:
+        if row.name in names.values() and row.location == Location.ROBOT:
+            return Wait(WaitKind.LOAD, row.holder, row.name)
+    return wait_for_kit(state, task, (x for n, x in names.items() if n >= steps_done(task)))
 
 
 def unclaimed_source(state: LedgerState, task: Task, visits: Sequence[Visit]) -> str:

@@ -17,7 +17,7 @@ from muster.core.ledger.loads.table import LoadRow, Location, Move
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import UNNAMED, LoadEvent, named_load
-from muster.core.stations import Action, Visit
+from muster.core.stations import Action, Visit, steps_of
 from muster.core.types import Stop, TaskState
 
 MOST_NAMES = 64
@@ -242,6 +242,10 @@ def _note_counted(state: LedgerState, name: str, action: Action, row: LoadRow) -
 
 
 def _call_tasks(state: LedgerState, row: LoadRow | None) -> None:
+    if row is not None and row.location == Location.LOAD and state.all_have(Feature.KEPT_FACTS):
+        for other in state.held_tasks():  # It may have to wait for a kit now.
+            names = (named_load(step.parameters) for step in steps_of(other.spec))
+            state.changed_jobs |= {other.id: None} if row.name in names and not other.order else {}
     for one in (row, *state.loads.contents_of(row.name)) if row is not None else ():
         # A task whose stops are no stations has no visit by which it would be found.
         held = state.held_tasks() if row and row.location == Location.STATION else ()
