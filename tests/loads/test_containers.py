@@ -6,7 +6,7 @@
 from contextlib import contextmanager
 
 import pytest
-from tests.virtual_plant import SPURS, step, write_plant
+from tests.virtual_plant import ROTATES, SPURS, step, write_plant
 
 from muster.core.types import TaskState
 from muster.testing import VirtualTeam
@@ -178,3 +178,30 @@ def test_a_robot_without_objects_fills_a_box_that_it_has_brought(tmp_path):
         task = team.client.submit_mission(steps).wait(200)
         assert (task.state, task.failures) == (TaskState.DONE, 0)
         assert inside(team) == {'gear': 'box_1'}
+
+
+def test_a_box_that_the_team_file_names_catches_no_part_in_a_station(tmp_path):
+    fields = {'stations': {'gauge': {'capacity': 3, 'count': 1}}, 'containers': ['box_*']}
+    with shop(tmp_path, {'box_2': 'gauge'}, **fields) as team:
+        assert team.client.submit_mission(PLAIN).wait(120).state is TaskState.DONE
+        assert_lies_clear(team)
+
+
+def test_a_robot_without_objects_fills_no_box_in_a_station_that_senses_none(tmp_path):
+    with shop(tmp_path, {}, sees=False, stations={'gauge': {'reported': True}}) as team:
+        team.client.report_station('gauge', 'empty')
+        task = team.client.submit_mission(FILL, retries=0).wait(120)
+        assert task.state is TaskState.FAILED and 'box_1' in task.detail
+
+
+@pytest.mark.parametrize('squads', ['a', pytest.param('ab', marks=ROTATES)])
+def test_a_part_is_not_listed_in_a_box_that_was_moved_while_it_was_brought(tmp_path, squads):
+    with filled_box(tmp_path, sees=False, squads=squads) as team:
+        order = team.client.submit_mission([step('pick', 'conveyor', parameters=GEAR), FILL[1]])
+        team.run_until(lambda: team.locate_load('gear').pose.x > 0, 120)
+        team.move_load('box_1', 'press')
+        team.client.find_load('box_1', 'press')
+        task = order.wait(120)
+        assert task.state is TaskState.FAILED and 'box_1' in task.detail
+        holders = {one.name: one.holder for one in team.client.loads()}
+        assert (holders['gear'], holders['box_1']) == ('gauge', 'press')

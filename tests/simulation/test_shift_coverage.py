@@ -34,6 +34,7 @@ EXEMPT = {
     'it matters only for large teams and backlogs, which test_growing_teams.py plays': (
         'BetweenSquads.keep_partners BetweenSquads.least_voters Retention.most_open_tasks'
     ),
+    'shifts have no containers; tests/loads/test_containers.py plays it': 'Team.containers',
     'it names plug-ins that the user installs': 'Team.costs',
     'in virtual time, stairs are level floor, so no site has any': 'Restriction.stairs',
     'importers write it, from an image or from the layout of a vendor': 'World.maps World.layout',

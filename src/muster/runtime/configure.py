@@ -97,6 +97,7 @@ def coordinator_config(
         own_areas=frozenset(world.areas),
         tools=team.tools,
         stations={name: one.config() for name, one in team.stations.items()},
+        containers=team.containers,
         help=HelpRules(**team.help.model_dump()),
         recovery=DEFAULT_TABLE.changed(team.progress),
         radio=RadioConfig(

@@ -11,6 +11,7 @@ the containers that the ledger has told it of.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
+from fnmatch import fnmatchcase
 from typing import NamedTuple
 
 from muster.core.loads import LIES_AT_M
@@ -36,12 +37,15 @@ class _Seen(NamedTuple):
 
 
 class LyingLoads:
-    """Serves one body. `is_own` says whether the robot has taken a load up."""
+    """Serves one body. `is_own` says whether the robot has taken a load up, and `patterns` gives
+    those of the team file for the names of containers."""
 
-    def __init__(self, is_own: Callable[[str], bool]) -> None:
+    def __init__(
+        self, is_own: Callable[[str], bool], patterns: Callable[[], Collection[str]]
+    ) -> None:
         self.containers: Mapping[str, Pose2D | None] = {}
         """As in `Access`."""
-        self._is_own = is_own
+        self._is_own, self._patterns = is_own, patterns
         self._lying: dict[str, _Seen] = {}
         self._carried: set[str] = set()
 
@@ -76,21 +80,25 @@ class LyingLoads:
 
     def containers_for(self, view: BodyView) -> dict[str, Pose2D]:
         """Return the known containers into which the robot's load could fall."""
-        if not self.containers or self.holds_container(view):
+        if not (self.containers or self._patterns()) or self.holds_container(view):
             return {}
-        return {name: at for name, at in self.in_sight(view).items() if name in self.containers}
+        return {name: at for name, at in self.in_sight(view).items() if self._is_container(name)}
 
     def rivals(self, box: str, view: BodyView) -> dict[str, Pose2D]:
         """Return `rivals_of` a container in sight, and the known containers stacked with it."""
         loads, known = self.in_sight(view), self.containers_for(view)
-        apart = {k: at for k, at in known.items() if k != box and self.containers[k] is not None}
+        apart = {k: at for k, at in known.items() if k != box and self.containers.get(k, at)}
         return rivals_of(box, loads) | apart
 
     def holds_container(self, view: BodyView) -> bool:
         """Return whether the hands hold only containers, which may be stacked."""
         if view.held:
-            return all(name in self.containers for name in view.held)
-        return any(map(self._is_own, self.containers))
+            return all(map(self._is_container, view.held))
+        own = filter(self._is_own, (*self.containers, *view.objects, *view.loads))
+        return any(map(self._is_container, own))
+
+    def _is_container(self, name: str) -> bool:
+        return name in self.containers or any(fnmatchcase(name, one) for one in self._patterns())
 
 
 def rivals_of(box: str, loads: Mapping[str, Pose2D]) -> dict[str, Pose2D]:

@@ -69,7 +69,7 @@ class StationGuard:
 
     def __init__(self, authority: Authority, tracker: LoadTracker) -> None:
         self._authority, self._tracker = authority, tracker
-        self.lying = LyingLoads(tracker.is_own)
+        self.lying = LyingLoads(tracker.is_own, lambda: authority.hands.containers)
         self._work: Execution | None = None
         """The newest step of a task, as opposed to an errand."""
         self._attempt: tuple[TaskId, int] = '', 0

@@ -643,6 +643,9 @@ class Team(Strict):
     """Names of [shared tools](docs/reference/deploying.md#tools)."""
     stations: dict[str, StationEntry] = Field(default_factory=dict, max_length=1000)
     """[Stations](docs/reference/stations.md) by place."""
+    containers: tuple[str, ...] = ()
+    """The loads that are [containers](docs/reference/loads.md#containers-and-new-parts), by name
+    or as in `box_*`. Those that an order has named with `into` need not be listed."""
     equipment: str = ''
     """[Equipment file](docs/reference/equipment.md), relative to the team file."""
     costs: tuple[str, ...] = ()

@@ -194,6 +194,8 @@ class CoordinatorConfig:
     """Where a robot without work waits."""
     stations: Mapping[str, StationConfig] = field(default_factory=dict)
     """By the names of their places."""
+    containers: tuple[str, ...] = ()
+    """Patterns for the names of the loads that are containers."""
     work_places: tuple[str, ...] = ()
     """The places of any kind that is not meant for passing, charging or waiting."""
 

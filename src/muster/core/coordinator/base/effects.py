@@ -145,6 +145,8 @@ class RuleHands(msgspec.Struct, frozen=True):
     here that a load is to be set down. One without an event is a grasp that may have begun."""
     reaches: dict[str, float] = {}
     """[m] from each station that its machine reaches. A body enters that only on held floor."""
+    containers: tuple[str, ...] = ()
+    """Patterns for the names of the loads that are containers."""
 
 
 class SwitchSite(msgspec.Struct, frozen=True):

@@ -52,6 +52,7 @@ class HandRules:
             keeps_reports=True,
             inherited=self._inherited or (),
             reaches={k: x.reach.metres for k, x in config.stations.items() if x.reach},
+            containers=config.containers,
         )
         if rules != self._told:
             self._told = rules

@@ -78,6 +78,9 @@ def _containers(state: LedgerState, step: Step, own: str) -> dict[str, Stop | No
         found[name] = _where(row)
         if row.holder in places or row.location == Location.ROBOT:
             near.add(name)
+    station = state.stations.get(step.stops[-1].place) if own else None
+    if station is not None and station.config.is_reported and station.count == 0:
+        found[own] = None  # Its sensor knows better.
     names = sorted(filter(None, found), key=lambda name: (name != own, name not in near))
     return {name: found[name] for name in names[:MOST_CONTAINERS]}
 

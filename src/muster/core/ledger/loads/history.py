@@ -176,9 +176,22 @@ def _location_of(state: LedgerState, task: Task, report: Cargo) -> tuple[str, st
         if parts and task.id == parts[0] and parts[1] in state.tasks:
             return Location.VEHICLE, state.tasks[parts[1]].spec.robot
         drop = delivery_of(steps, report.step) if any(one.into for one in steps) else None
-        if drop is not None and (box := container_of(task, steps[drop])) not in ('', report.name):
+        box = container_of(task, steps[drop]) if drop is not None else ''
+        if box not in ('', report.name) and not _has_missed(state, task, report, box):
             return Location.LOAD, box
     return location_at(state, in_words(report))
+
+
+def _has_missed(state: LedgerState, task: Task, report: Cargo, box: str) -> bool:
+    """Return whether a container was reported elsewhere while a robot was on its way to it, and
+    that robot has not seen its load go in."""
+    row = state.loads.outermost(box)
+    if row is None or not report.is_assumed or not state.all_have(Feature.KEPT_FACTS):
+        return False
+    grasps = (x for x in task.loads or () if (x.event, x.name) == (LoadEvent.PICKED, report.name))
+    since = max((one.time for one in grasps), default=math.inf)
+    is_gone = row.location == Location.GONE or row.holder != in_words(report)
+    return is_gone and row.was_moved and since < row.report.time < report.time
 
 
 def hint_from(report: Cargo) -> LastSeen | None:

@@ -43,13 +43,20 @@ def wait_for_kit(state: LedgerState, task: Task, names: Iterable[str]) -> Wait |
 
 
 def kit_flaw(state: LedgerState, task: Task, index: int) -> str:
-    """Return why a mission's container is not fit for a step that uses or carries it."""
+    """Return why a mission cannot go on with a step, or be done with it: a part has missed its
+    container, or has left one that is still needed."""
     if not state.all_have(Feature.KEPT_FACTS) or task.order:
         return ''
     steps, table = task.spec.steps, state.loads
     for name, drop in _packed(task).items():
         box, row = container_of(task, steps[drop]), table.rows.get(name)
-        if row is None or not drop < index <= _last_use(steps, drop, box):
+        if row is None or index < drop:
+            continue
+        is_as_left = (row.task_id, row.report.event) == (task.id, LoadEvent.DELIVERED)
+        is_loose = row.location in (Location.PLACE, Location.STATION) and box != name
+        if is_as_left and is_loose and row.report.is_assumed and row.holder == row.report.place:
+            return f'{box} was moved away, so {name} lies at {row.holder}; submit the mission anew'
+        if not drop < index <= _last_use(steps, drop, box):
             continue
         is_moved = row.task_id != task.id or row.report.event in _BY_OPERATOR
         is_received = (outer := table.outermost(box)) and outer.location == Location.HANDED_OVER
