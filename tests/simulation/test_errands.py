@@ -31,6 +31,7 @@ def go_home(team):
 
 def run_low(team):
     team.inject('battery_fault', 'r1', severity=0.85)
+    team.run(10)  # So long it doubts the sudden loss.
 
 
 def robot(team):
