@@ -22,6 +22,7 @@ from muster.core.hierarchy.restored_ledger import restored_ledger
 from muster.core.hierarchy.restored_logs import restored_logs
 from muster.core.ledger.features import common
 from muster.core.ledger.history import Archive, Event
+from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import Change
 from muster.core.time_steps import EARLIEST_DATE
 from muster.core.transfer.pacing import TokenBucket
@@ -33,7 +34,7 @@ from muster.runtime.backup.file import RESULTS, SITES, Backup, named_files
 from muster.runtime.backup.generation import write_generation
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.data_folder import resolve_data
-from muster.runtime.files.team_file import read_team
+from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.storage.afresh import place_of_log
 from muster.runtime.storage.archive import FILE_NAME, ArchiveFile
 from muster.runtime.storage.system_calls import SystemCalls
@@ -64,17 +65,7 @@ class Restoration:
     ) -> None:
         manifest, saved = backup.manifest, backup.ledger()
         self.team, world = read_team(team_file)
-        if self.team.team != manifest.team:
-            raise ConfigurationError(
-                f'{backup.path} is of team {manifest.team!r}, but {team_file} describes '
-                f'{self.team.team!r}: name the team file of that team'
-            )
-        if verifies and self.team.keys:
-            _require_signature(backup, path_of(self.team.keys, team_file))
-        if saved.enabled != common([saved.enabled]):
-            raise ConfigurationError(
-                f'{backup.path} is of a team that used a newer release: install that release'
-            )
+        require_fit(backup, saved, self.team, team_file, verifies=verifies)
         if now < max(manifest.made_at - CLOCK_SLACK_S, EARLIEST_DATE):
             raise ConfigurationError(
                 'the clock of this computer is not set, or is behind the date of the backup: set '
@@ -154,6 +145,23 @@ class Restoration:
                 store, content = name.partition('/')[0], self._backup.read(name)
                 for robot in self.members if store == SITES else keepers.of(file, ''):
                     shelves[robot, store].add(file.name, content)
+
+
+def require_fit(
+    backup: Backup, saved: Ledger, team: Team, team_file: Path, *, verifies: bool
+) -> None:
+    """Raise ConfigurationError unless a backup is of this team, and this release can use it."""
+    if team.team != backup.manifest.team:
+        raise ConfigurationError(
+            f'{backup.path} is of team {backup.manifest.team!r}, but {team_file} describes '
+            f'{team.team!r}: name the team file of that team'
+        )
+    if verifies and team.keys:
+        _require_signature(backup, path_of(team.keys, team_file))
+    if saved.enabled != common([saved.enabled]):
+        raise ConfigurationError(
+            f'{backup.path} is of a team that used a newer release: install that release'
+        )
 
 
 def _require_signature(backup: Backup, key_file: Path) -> None:

@@ -13,6 +13,7 @@ import click
 
 from muster.cli.arguments.options import timeout_option
 from muster.cli.client.connection import connect, url_option
+from muster.cli.commands.site_move import move
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.runtime.files.path_option import UserPath
 
@@ -42,6 +43,9 @@ def _renames(_: click.Context, __: click.Parameter, given: tuple[str, ...]) -> d
 @click.group()
 def site() -> None:
     """Change the site of a working team without a restart, or go back to an earlier version."""
+
+
+site.add_command(move)
 
 
 @site.command()

@@ -62,7 +62,7 @@ def read_route_graph(graph: Element, path: Path, options: ImportOptions) -> Site
             raise ConfigurationError('--doorway corrects an occupancy map; name it with --map')
         draft.notes.append('a route graph has no obstacles; pass --map to add its Nav2 map')
         return assemble(draft, FORMAT)
-    grid, image = _map(Path(options.map_file))
+    grid, image = read_named_map(Path(options.map_file))
     draft.maps.append(with_doorways(grid, options.doorways, draft.notes))
     site = assemble(draft, FORMAT)
     notes = (*site.notes, *advice(site.left_out))
@@ -103,7 +103,8 @@ def _speed(metadata: Element) -> float:
     return min((limit for limit in limits if limit > 0), default=0.0)
 
 
-def _map(path: Path) -> tuple[OccupancyMap, Path]:
+def read_named_map(path: Path) -> tuple[OccupancyMap, Path]:
+    """The Nav2 map that an option names, and the path of its image."""
     try:
         document = read_document(path)
         if not isinstance(document, Element):
