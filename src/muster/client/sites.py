@@ -117,9 +117,10 @@ def compare(
     """Find the differences, and what `muster check` says about the new file by itself.
 
     Its errors are conflicts, unless the present site has them too, or the file `is_known` as an
-    earlier version.
+    earlier version. So is a rule that an imported file lacks, unless only rules differ.
     """
     from muster.runtime.world_difference import differences
+    from muster.sites.dropped_rules import IMPORTED, RULES, dropped_rules
     from muster.sites.world_checks import PREVENT_RUN, Severity, check_world
 
     try:
@@ -136,10 +137,18 @@ def compare(
     fatal = [one for one in findings if one.rule in PREVENT_RUN and one.severity is Severity.ERROR]
     if fatal:
         fatal = [] if is_known else sorted({*fatal} - {*check_world(old)}, key=fatal.index)
+    found, conflicts = tuple(differences(old, new, renames)), [one.message for one in fatal]
+    is_import = edit.text.startswith(f'# {IMPORTED}') and not is_known
+    if is_import and not RULES.issuperset(one.field for one in found):
+        conflicts += (
+            f'the new import lacks {rule}; copy it from `muster site get`, or first remove it in '
+            'a change of its own'
+            for rule in dropped_rules(old, new)
+        )
     return SiteChange(
         version=current.version,
         renames=renames,
-        differences=tuple(differences(old, new, renames)),
-        conflicts=tuple(one.message for one in fatal),
+        differences=found,
+        conflicts=tuple(conflicts),
         warnings=tuple(one.message for one in findings if one not in fatal),
     )

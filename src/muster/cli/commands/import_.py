@@ -12,6 +12,7 @@ import click
 
 from muster.cli.arguments.import_options import import_options
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.core.types import ConfigurationError
 from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
@@ -47,6 +48,7 @@ def import_(
     if picture and image_format not in PICTURE_FORMATS:
         raise click.UsageError(f'--picture is {picture}, but must end in .png, .svg or .pdf')
     from muster.sites import load_site
+    from muster.sites.dropped_rules import IMPORTED
     from muster.sites.writing import world_text, write_files
 
     site = load_site(file, **options)
@@ -57,7 +59,8 @@ def import_(
         taken.add((path or file).resolve())
     contents = {}
     if output:
-        comment = f'Imported from {file.name} ({site.format}).'
+        _keep_rules(output, site)
+        comment = f'{IMPORTED}{file.name} ({site.format}).'
         contents[output] = world_text(site.world, comment).encode()
     if picture:
         from muster.sites.picture import world_picture
@@ -74,6 +77,22 @@ def import_(
         echo(f'Wrote {click.format_filename(path)}')
     if not output:
         echo('No world file was written; pass -o world.yaml for one.')
+
+
+def _keep_rules(output: Path, site: Site) -> None:
+    """Refuse to overwrite a world file with one that lacks some of its rules."""
+    from muster.runtime.files.world_file import read_stored_world
+    from muster.sites.dropped_rules import dropped_rules
+
+    try:
+        dropped = dropped_rules(read_stored_world(output), site.world) if output.is_file() else []
+    except ConfigurationError:  # It is no world file.
+        return
+    if dropped:
+        raise ConfigurationError(
+            f'{output} has rules that the import lacks: {", ".join(dropped)}. Write to another '
+            'file and copy them over, or remove this file'
+        )
 
 
 def report_text(site: Site, file: Path) -> str:
