@@ -5,6 +5,9 @@
 
 import json
 
+import pytest
+
+from muster.execution.lift_journey import Journey
 from muster.testing import VirtualTeam
 
 PLACES = {'room': 0, 'hall': 5, 'cabin': 9}
@@ -66,3 +69,21 @@ def test_a_door_is_not_late_within_its_opening_time(tmp_path):
         team.run(20)
         task = team.client.task(order.id)
         assert (task.state.name, task.attempt) == ('DONE', 1)
+
+
+@pytest.mark.parametrize(
+    ('lacks_radio', 'before_silence', 'arrives'),
+    [
+        (False, 'low', False),
+        (False, 'top', False),
+        (False, '', True),
+        (True, 'low', True),
+        (True, 'top', False),
+    ],
+)
+def test_silence_is_no_ride_while_the_doors_may_be_open(lacks_radio, before_silence, arrives):
+    journey = Journey()
+    for now, level in enumerate(['low', before_silence, *[None] * 10, 'top']):
+        journey.follow(None if level is None else not level, lacks_radio, now)
+        has_arrived = level == 'top' and journey.can_have_ended(4.0, now)
+    assert has_arrived == arrives

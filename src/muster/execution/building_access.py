@@ -76,6 +76,7 @@ class BuildingAccess:
         self._ranks = {x: n for n, x in enumerate(world.levels_upwards())}
         self._rules = roadmap_of(world).rules if self else SiteRules()
         self._lifts = self._rules.lifts
+        self._without_radio = {name for name, one in world.lifts.items() if one.no_radio}
         self._journey = Journey()
         self._ride: tuple[str, str] | None = None
         """The lift that it is in, and where that is going. A ride outlasts its attempt."""
@@ -170,8 +171,9 @@ class BuildingAccess:
             return ''
         lift, goal = self._ride
         level = self.status.lift_open_at.get(lift, '')
-        may_move = not level and self.status.doubt(lift, True) in ('', SILENT)
-        self._journey.follow(may_move, now)
+        doubt = self.status.doubt(lift, True)
+        is_shut = None if doubt == SILENT else not (level or doubt)
+        self._journey.follow(is_shut, lift in self._without_radio, now)
         is_stop = any((one.lift, one.at.level) == (lift, level) for one in self._cabins)
         if level != goal and not (is_stop and lift in self.status.out_of_service):
             return ''

@@ -22,12 +22,16 @@ class Journey:
     def __init__(self) -> None:
         self.is_too_short = False
         """The lift was last said to have arrived without having been shut for long enough."""
-        self._shut_since = math.inf
+        self._was_shut, self._shut_since = False, math.inf
         self._longest = 0.0, math.inf
         """The longest time for which the doors were shut, and when that began."""
 
-    def follow(self, may_move: bool, now: float) -> None:
-        """Take whether the lift is shut, or is not heard, as in a shaft without radio."""
+    def follow(self, is_shut: bool | None, lacks_radio: bool, now: float) -> None:
+        """Take whether the lift is shut; None if it is not heard. Its doors then stay as they
+        were, except that a lift which `lacks_radio` may shut unheard, unless it has just claimed a
+        false arrival."""
+        self._was_shut = self._was_shut if is_shut is None else is_shut
+        may_move = self._was_shut or (is_shut is None and lacks_radio and not self.is_too_short)
         if now - self._shut_since >= self._longest[0]:
             self._longest = now - self._shut_since, self._shut_since
         self._shut_since = min(self._shut_since, now) if may_move else math.inf
