@@ -9,8 +9,9 @@ import pytest
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import EndTask
+from muster.core.services.vehicles.plans import VehiclePlans
 from muster.core.services.vehicles.types.messages import InstantAction, OrderNode, VehicleOrder
-from muster.core.types import Outcome, Pose2D
+from muster.core.types import Outcome, Pose2D, SetLane
 from muster.simulation.vehicles.faults import BrokerCut
 from muster.simulation.vehicles.fleet import VehicleSetup
 from muster.simulation.vehicles.vehicle import VehicleTraits
@@ -111,3 +112,14 @@ def test_a_vehicle_that_waits_for_ever() -> None:
     waiting = replace(TO_N, nodes=(TO_N.nodes[0], replace(TO_N.nodes[1], is_released=False)))
     yard.agenda.at(1.0, lambda: yard.vehicles['cart'].take(waiting))
     assert_found(yard, 'I10', 'cart')
+
+
+def test_a_vehicle_on_a_closed_lane(monkeypatch) -> None:
+    lanes_under = VehiclePlans._lanes_under
+    monkeypatch.setattr(
+        VehiclePlans, '_lanes_under', lambda self, _, *more: lanes_under(self, frozenset(), *more)
+    )
+    yard = Yard(robots=1, seconds=20.0)
+    yard.ask(2.0, SetLane('spill', 'n', 'nw', True))
+    yard.submit(6.0, 'job', 'go_to', 'n', robot='cart')
+    assert 'cart drives onto the closed lane' in yard.run().violation

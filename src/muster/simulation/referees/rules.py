@@ -14,7 +14,7 @@ import itertools
 import math
 import re
 from collections import Counter
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.types import Pose2D, Request, RobotId, SetTime, separation
@@ -85,6 +85,8 @@ class RuleChecker(Checker):
                     self._judge_restriction(robot, at, name)
             if robot in self._bodies:
                 self._judge_closures(robot, at, machine.ledger.closed_lanes if machine else ())
+            else:
+                self._judge_vehicle_closures(robot, at)
             self._before[robot] = at
 
     def _judge_area(self, robot: RobotId, at: Pose2D, name: str, area: Area) -> None:
@@ -135,11 +137,29 @@ class RuleChecker(Checker):
             elif metres < size.radius_m - max(size.pose_error_m, run.pose_error_m):
                 self._fail(robot, at, f'walks onto the closed lane {ends[0]} to {ends[1]}')
 
-    def _holds_floor(self, vehicle: RobotId, area: Area) -> bool:
+    def _judge_vehicle_closures(self, vehicle: RobotId, at: Pose2D) -> None:
+        """Floor that was released to a vehicle cannot be taken back, so it may drive on a closed
+        lane only while it has held floor there ever since the closure."""
+        run, world, known = self._run, self._world, self._closed_at.get(vehicle, {})
+        closed = {ends: known.get(ends, run.agenda.now) for ends in run.ledger.closed_lanes}
+        self._closed_at[vehicle] = closed
+        for ends in sorted(one for one in closed if set(one) <= world.places.keys()):
+            key, (a, b) = (vehicle, repr(ends)), map(world.pose_of, ends)
+            is_binding = vehicle in self._before and run.agenda.now > closed[ends] + GRACE_S
+            if not is_binding or key in self._caught:
+                held = (Pose2D(x.real, x.imag, 0.0, at.level) for x in self._held(vehicle))
+                is_at = any(to_inner_lane(one, a, b) <= ON_LANE_M for one in (at, *held))
+                (self._caught.add if is_at else self._caught.discard)(key)
+            elif to_inner_lane(at, a, b) < ON_LANE_M:
+                self._fail(vehicle, at, f'drives onto the closed lane {ends[0]} to {ends[1]}')
+
+    def _held(self, vehicle: RobotId) -> Iterator[complex]:
         hold = self._run.ledger.floor.get(vehicle)
         edges = (x for one in (hold.strips if hold else ()) for x in itertools.pairwise(one.line))
-        points = (a + (b - a) * step / 10 for a, b in edges for step in range(11))
-        return any(polygon_distance(at, area.polygon) <= CLEAR_M for at in points)
+        return (a + (b - a) * step / 10 for a, b in edges for step in range(11))
+
+    def _holds_floor(self, vehicle: RobotId, area: Area) -> bool:
+        return any(polygon_distance(at, area.polygon) <= CLEAR_M for at in self._held(vehicle))
 
     def _judge_restriction(self, robot: RobotId, at: Pose2D, name: str) -> None:
         """A body that starts on or beside what it may not use may walk along that to leave."""
