@@ -417,3 +417,14 @@ bad gauge:  # A process that has just started believes its first reading.
   share: 0.1
   shows: [false charges]
   events: [{at: 9, kind: bad_gauge, robot: $robot, reading: {any: [0, 0, 1.06]}, seconds: {any: [1, 3]}}]
+open hall:  # Nothing stands between the halls, so only the rule keeps a body off a closed lane.
+  is_drawn_apart: true
+  needs: [loop]
+  excludes: [door, zone, marks]
+  share: 0.06
+  shows: ['requests: close_lane']
+  work: {kind: go_to, stops: [shelf, desk]}
+  events:
+    - any:
+        - {request: close_lane, a: west_1, b: east_1}
+        - {request: close_lane, a: west_bypass, b: east_bypass}

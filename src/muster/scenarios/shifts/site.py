@@ -46,6 +46,8 @@ def draw_world(
             add(f'{hall}_ramp', x := x + step_m, 0.0, junction)
             junction = f'{hall}_ramp'
     lanes += [['west_bypass', 'east_bypass']] * has_loop
+    if is_open := 'open hall' in features:  # A lane across it gives closures sharp branches.
+        lanes.append(rng.choice((['west_bypass', 'east_1'], ['west_1', 'east_bypass'])))
     if 'lift' in features:
         add('cabin', x + 4.0, 0.0, junction)
         add('top_cabin', x + 4.0, 0.0, level='top')
@@ -65,6 +67,7 @@ def draw_world(
             'level': LEVEL,
         }
         for name, (low, high) in blocks.items()
+        if not is_open
     ]
     xs = [one['x'] for one in places.values()]
     west, east = min(xs) - 2.0, max(xs) + 2.0
