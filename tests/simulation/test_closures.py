@@ -3,16 +3,20 @@
 
 """A closed lane is a piece of floor, in an open hall too."""
 
+import cmath
 import itertools
 import math
 
 import pytest
 from msgspec.structs import replace
+from tests.execution.body import BODY
 from tests.simulation.small_shifts import in_the_rooms, order, request
 
 from muster.core.site.local_rules import InForce, Rulebook
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D
+from muster.execution.safeguards.rule_keeper import RuleKeeper
+from muster.execution.skills import SkillStep, Twist2D
 from muster.runtime.files.world_file import World
 from muster.scenarios.shifts.run import run_shift
 from muster.simulation.referees.rules import to_inner_lane
@@ -84,6 +88,18 @@ def test_the_ends_of_a_closed_lane_and_its_branches_stay_in_use(far, body_m):
     west, there, middle = (roadmap.places[name] for name in ('west', 'far', 'middle'))
     assert roadmap.distance(west, there) == pytest.approx(math.dist(PLACES['west'], far))
     assert roadmap.distance(west, middle) == pytest.approx(8.0)
+
+
+@pytest.mark.parametrize('degrees', [41, 60, 90])
+def test_a_driven_robot_stops_at_the_end_of_a_closed_lane_beside_any_branch(degrees):
+    far = cmath.rect(3, math.radians(degrees)) - 2
+    world = World.model_validate(hall('west far', places={'far': (far.real, far.imag)}))
+    keeper, closed = RuleKeeper(world, BODY), RouteConditions(frozenset([CLOSED]))
+    at = Pose2D(-4.0, 0.0)
+    for step in range(200):
+        keeper.heed(closed, at, step / 10, is_driven=True)
+        at = Pose2D(at.x + keeper.limit(SkillStep(Twist2D(0.4)), at).command.vx / 10, 0.0)
+    assert -2.0 < at.x + BODY.radius_m <= -1.5
 
 
 @pytest.mark.parametrize('y', [0.0, 0.2, 0.35, 0.45, 0.9])

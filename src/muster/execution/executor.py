@@ -434,7 +434,7 @@ class SkillExecutor:
         if parts.building or parts.building.status.alert:
             parts.building.heed(floor, here, work_now)
             parts.building.check_radio(floor.offline if floor is not None else None, here, now)
-        parts.rules.heed(self._authority.conditions, here, site_now)
+        parts.rules.heed(self._authority.conditions, here, site_now, self.dead_man is not None)
         if people is not None:
             people.see(view, site_now, cleared.people_go_first)
             people.note_standing(view, parts.world)

@@ -45,7 +45,8 @@ RADIO_MARGIN_M = 0.45
 USUAL_BODY_M = 0.3
 """[m] for which the floor of a closed lane is laid out, unless a body is larger."""
 LANE_BYTES, MOST_LANES = 3, 1000
-"""Of the number of a closed lane in a message, and how many of those fit into one."""
+"""Of the number of a closed lane in a message, and how many of those fit into one. The executor
+keeps the body off any further ones, but the traffic controller knows only their lanes."""
 
 NextCron = Callable[[str, str, float], float]
 
@@ -217,24 +218,28 @@ class Rulebook:
             groups.append([*itertools.chain(*near), rule])
         return [*(self._joined(tuple(group)) for group in groups), *others]
 
-    def closures(self, closed: Iterable[tuple[str, str]], body_m: float) -> list[Rule]:
-        """Return the floor of some closed lanes for a body of some size [m]."""
+    def closures(
+        self, closed: Iterable[tuple[str, str]], body_m: float, is_routed: bool = True
+    ) -> list[Rule]:
+        """Return the floor of some closed lanes for a body of some size [m]. For one that follows
+        routes, it leaves room beside the lanes that branch off."""
         body_m = round(max(body_m, USUAL_BODY_M), 2)
         known = sorted(ends for ends in closed if ends in self._lane_numbers)
-        return [rule for ends in known if (rule := self._closure(ends, body_m)) is not None]
+        return list(filter(None, (self._closure(ends, body_m, is_routed) for ends in known)))
 
-    def _close(self, ends: tuple[str, str], body_m: float) -> Closure | None:
+    def _close(self, ends: tuple[str, str], body_m: float, is_routed: bool) -> Closure | None:
         def point(name: str) -> complex:
             return complex(self._places[name].x, self._places[name].y)
 
         ways = (way for one in self._lanes if one != ends for way in (one, one[::-1]))
-        branches = [(point(end), point(far)) for end, far in ways if end in ends]
+        branches = [(point(end), point(far)) for end, far in ways if is_routed and end in ends]
         region = closed_floor(point(ends[0]), point(ends[1]), branches, body_m, SLACK_M)
         if region is None:
             return None
         words = f'the closed lane between {ends[0]} and {ends[1]}'
         regions = {self._places[ends[0]].level: region}
-        return Closure(words, regions, lanes=frozenset([ends]), description=words)
+        name = words if is_routed else f'all of {words}'
+        return Closure(name, regions, lanes=frozenset([ends]), description=words)
 
     def without_radio_at(self, level: str, at: complex, margin_m: float) -> Rule | None:
         """Return an area or lift without radio that is within a distance of a point."""

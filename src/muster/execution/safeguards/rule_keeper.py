@@ -75,9 +75,11 @@ class RuleKeeper:
         self._leaving: set[str] = set()
         """The rules on whose floor the body has been caught."""
         self._level = ''
-        self._has_changed = False
+        self._has_changed = self._is_driven = False
 
-    def heed(self, conditions: RouteConditions, here: Pose2D, now: float) -> None:
+    def heed(
+        self, conditions: RouteConditions, here: Pose2D, now: float, is_driven: bool = False
+    ) -> None:
         """Take the rules that the coordinator has told, and note which have caught the body."""
         before, self._conditions = self._conditions, conditions
         if self._roadmap is None and conditions.closed:
@@ -86,9 +88,12 @@ class RuleKeeper:
             return
         self._has_changed = (conditions.rules, conditions.closed) != (before.rules, before.closed)
         self._level = self._world.level_of(here.level)
-        if self._has_changed:
+        if self._has_changed or is_driven != self._is_driven:
+            self._is_driven = is_driven
             book, names = self._roadmap.rules.local, conditions.rules.names
             closures = book.closures(conditions.closed, self._body.apart_m / 2)
+            if is_driven:
+                closures += book.closures(conditions.closed, self._body.apart_m / 2, False)
             self._rules = [*book.named(names), *closures]
             self.packed = book.packed(names, conditions.closed)
             self._began_at = {x.name: self._began_at.get(x.name, now) for x in self._rules}
