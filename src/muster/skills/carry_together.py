@@ -18,6 +18,7 @@ import math
 from collections.abc import Callable
 from dataclasses import replace
 
+from muster.core.coordinator.planning.blocked_routes import wait_for_lane
 from muster.core.site.local_rules import in_words
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.core.waits import Wait, WaitKind
@@ -171,11 +172,13 @@ class CarryTogether:
         return self._walk(leg, body, f'walking to an end of {self._name}')
 
     def _without_way(self, body: BodyView, end: Pose2D, leg: Leg) -> SkillStep:
-        """An area can be lifted, so the robot waits for that."""
+        """An area can be lifted and a lane opened, so the robot waits for that."""
         rules = self._router.rules_against(body.pose, end)
         if rules and not any(rule.is_restriction for rule in rules):
             wait = Wait(WaitKind.AREA, in_words(rules), f'a carrier of {self._name} may not')
             return replace(self._doing(''), path=(end,)).waiting(wait)
+        if not rules and (closed := self._router.closed_against(body.pose, end)):
+            return replace(self._doing(''), path=(end,)).waiting(wait_for_lane(closed[0]))
         detail = f'its end is barred by {in_words(rules)}' if rules else leg.detail
         return failed(f'{self._name}: {detail}', leg.trouble, self._progress)
 

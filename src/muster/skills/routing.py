@@ -13,8 +13,9 @@ from collections.abc import Mapping, Sequence
 from msgspec import structs
 
 from muster.core import segments
+from muster.core.coordinator.planning.blocked_routes import closed_between
 from muster.core.site.local_rules import Rule
-from muster.core.site.rules import Penalty, RouteConditions, lane
+from muster.core.site.rules import Lane, Penalty, RouteConditions, lane
 from muster.core.types import OBSTACLE, Blocker, ConfigurationError, Pose2D, Stop, separation
 from muster.execution.lane_keeper import LaneKeeper
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
@@ -144,6 +145,10 @@ class Router:
     def rules_against(self, start: Pose2D, goal: Pose2D) -> list[Rule]:
         """The areas and restrictions that leave no way to a goal."""
         return self._roadmap.rules_against((start, goal))
+
+    def closed_against(self, start: Pose2D, goal: Pose2D) -> list[Lane]:
+        """The closed lanes that leave no way to a goal."""
+        return closed_between(self._roadmap, (start, goal))
 
     def can_cut(
         self, here: Pose2D, corner: Pose2D, beyond: Pose2D, room_m: float = BODY_M
