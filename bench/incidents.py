@@ -56,6 +56,7 @@ def report_of(verdicts: list[Verdict]) -> Report:
         **({'incidents_per_cause': shown / causes} if causes else {}),
         'causes_missed': sum(len(one.missed) for one in verdicts),
         'false_incidents': sum(len(one.false) for one in verdicts),
+        'stale_shown_as_current': sum(len(one.stale) for one in verdicts),
         'banners': len(delays),
         **({'seconds_to_banner': max(delays)} if delays else {}),
     }
@@ -64,6 +65,7 @@ def report_of(verdicts: list[Verdict]) -> Report:
     for one in verdicts:
         late = [f'{seconds:.1f} s' for seconds in one.banner_s if seconds > 2.0]
         findings = {'missed': one.missed, 'false': one.false, 'repeated': one.repeated}
+        findings['stale'] = one.stale
         for what, texts in {**findings, 'late banner': late}.items():
             report.notes += (f'seed {one.seed}, {what}: {text}' for text in texts)
     return report

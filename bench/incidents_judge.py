@@ -13,8 +13,7 @@ import math
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from muster.client.incidents import Incident
-from muster.client.jobs.alerts import active_incidents
+from muster.client.incidents import Incident, incidents_of
 from muster.dashboard.banners import banners_of
 from muster.scenarios.checks import causes
 from muster.scenarios.checks.finding import FALSE_ALERT, SILENT_STALL
@@ -87,6 +86,7 @@ class Verdict:
     false: list[str] = field(default_factory=list)
     repeated: list[str] = field(default_factory=list)
     banner_s: list[float] = field(default_factory=list)
+    stale: list[str] = field(default_factory=list)
     violation: str = ''
 
 
@@ -106,6 +106,7 @@ class JudgedShift(ShiftRun):
     def judge(self) -> Verdict:
         verdict, found = self._verdict, self.referee.found
         verdict.violation = self.run().violation
+        verdict.stale = self.shown.found
         verdict.causes = sum(bool(one.shown) or one.is_due for one in self._all)
         for one in self._all:
             text = f'{" ".join(one.key)} from {one.began:.0f} s'
@@ -124,7 +125,7 @@ class JudgedShift(ShiftRun):
             cause.is_due |= cause.due_s > (FALL_S if key[0] == 'fallen' else ALERT_S)
         self._link.observer.look()
         before, self._shown = self._shown, {}
-        for one in active_incidents(self._link.observer, (), self._link.is_led):
+        for one in incidents_of(self._link.observer):
             cause = self._shown[one.id] = before.get(one.id) or self._cause_of(one)
             text = f'{one.id} at {self._truth.now:.0f} s'
             if one.id not in before:
@@ -217,7 +218,7 @@ class JudgedShift(ShiftRun):
         if awaited := [key for key, at in self._heard_at.items() if not math.isnan(at)]:
             observer = self._link.observer
             observer.look()
-            banners = banners_of(observer, observer.controls)
+            banners = banners_of(observer)
             for kind, name in awaited:
                 if any(x.kind == kind and name in ('', *x.robots) for x in banners):
                     self._verdict.banner_s.append(now - self._heard_at[kind, name])

@@ -148,7 +148,7 @@ def measured(seconds: float, robots: int, tasks: int) -> dict[str, float]:
             while team.records:
                 document.hear(team.records.popleft())
             began = time.thread_time()
-            shown = document.write(team, team.now, team.now)
+            shown = document.write(team)
             writing_ms.append(1000 * (time.thread_time() - began))
             # The page writes the name of the team: its probe sees when.
             stage.show({**shown, 'team': {**shown['team'], 'name': str(1000 * time.time())}})

@@ -4,16 +4,17 @@
 """One cause is one incident, for every kind of client."""
 
 import json
-from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
+from tests.dashboard.known_team import known
+from tests.dashboard.test_tables import robot
 
 from muster.api.notices import STEADY_LOOKS, Conditions, Look
 from muster.api.pager import Pager
 from muster.cli.main import cli
 from muster.client import Client
-from muster.client.incidents import TeamState, incidents_of, place_of
+from muster.client.incidents import incidents_of, place_of
 from muster.client.transport import Alert
 from muster.core.alerts import Episode, alert_id
 from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
@@ -30,6 +31,10 @@ PLACES = [
     PlaceRecord(name=name, kind=kind, x=x, y=0.0, yaw=0.0, level='')
     for name, kind, x in (('pharmacy', 'station', 0.0), ('way_129', 'waypoint', 5.0))
 ]
+
+
+def incidents(alerts, state, places=()):
+    return incidents_of(state, places, alerts)
 
 
 def team(lost=(), **reasons):
@@ -52,9 +57,9 @@ def team(lost=(), **reasons):
 
 
 def alert(code, subject, text='it stands; see to it', kind='robot', **more):
-    robot = 'r3' if code in TEAM_ALERTS else subject
+    raiser = 'r3' if code in TEAM_ALERTS else subject
     names = {'id': alert_id(code, subject), 'subject': subject, 'subject_kind': kind}
-    return Alert(robot=robot, code=code, text=text, at=5.0, since=5.0, **names, **more)
+    return Alert(robot=raiser, code=code, text=text, at=5.0, since=5.0, **names, **more)
 
 
 NO_LEADER = alert('no_leader', 'r1', 'no leader; nothing is heard of r2, r3')
@@ -69,11 +74,11 @@ def test_the_table_knows_every_alert_and_names_nothing_unknown():
     }
 
 
-@pytest.mark.parametrize('state', [TeamState(), TeamState(team(['r1'], r2='fallen'))])
+@pytest.mark.parametrize('state', [known(), known(team(['r1'], r2='fallen'))])
 def test_no_alert_is_lost_or_shown_twice(state):
     codes = (*TEAM_ALERTS, *MEMBER_ALERTS, 'of_a_{user}')
     alerts = [alert(code, robot, 'r1 r2') for code in codes for robot in ('r1', 'r2')]
-    found = incidents_of(alerts, state)
+    found = incidents(alerts, state)
     assert sorted(x.id for one in found for x in one.alerts) == sorted(x.id for x in alerts)
     assert all(one.title and one.next_step for one in found)
 
@@ -81,21 +86,21 @@ def test_no_alert_is_lost_or_shown_twice(state):
 def test_a_robot_without_radio_is_one_incident():
     spot = alert('dead_spot', '5,0', 'r1 fell silent', 'area', where=Pose2D(5.0, 0.0))
     alerts = [NO_LEADER, spot, alert('robot_down', 'r1')]
-    (found,) = incidents_of(alerts, TeamState(team(['r1']), places=PLACES))
+    (found,) = incidents(alerts, known(team(['r1'])), PLACES)
     assert (found.id, found.place, found.view_of) == ('silent:r1', '5 m from pharmacy', '')
     assert 'dead spot' not in found.title + found.detail
 
 
 def test_no_leader_is_the_view_of_one_robot_only_while_the_team_has_one():
-    (view,) = incidents_of([NO_LEADER], TeamState(team()))
+    (view,) = incidents([NO_LEADER], known(team(), {x: robot(x) for x in ('r2', 'r3')}))
     assert (view.id, view.view_of) == ('silent:r1', 'r1')
     alerts = [NO_LEADER, alert('robot_down', 'r2')]
-    (fact,) = incidents_of(alerts, TeamState(team(['r2']), is_led=False))
+    (fact,) = incidents(alerts, known(team(['r2']), is_led=False))
     assert (fact.id, fact.view_of) == ('no_leader:team', '')
 
 
 def test_two_causes_stay_apart_and_a_fall_comes_first():
-    found = incidents_of([alert('robot_down', 'r1')], TeamState(team(['r1'], r2='fallen')))
+    found = incidents([alert('robot_down', 'r1')], known(team(['r1'], r2='fallen')))
     assert [(x.id, x.priority) for x in found] == [
         ('fallen:r2', 'critical'),
         ('silent:r1', 'high'),
@@ -104,24 +109,22 @@ def test_two_causes_stay_apart_and_a_fall_comes_first():
 
 def test_an_alert_that_outlasts_a_fall_is_no_new_incident():
     get_up = Remedy('Let r1 get up', 'get_up', {'robot': 'r1'})
-    (found,) = incidents_of([alert('floor_blocked', 'r1', remedies=(get_up,))], TeamState(team()))
+    (found,) = incidents([alert('floor_blocked', 'r1', remedies=(get_up,))], known(team()))
     assert found.id == 'fallen:r1'
 
 
 def test_an_alert_that_outlasts_a_repair_is_no_new_incident():
-    states = TeamState(team(r1='sensor dropout')), TeamState(team())
-    ids = [[x.id for x in incidents_of([alert('robot_down', 'r1')], one)] for one in states]
+    states = known(team(r1='sensor dropout')), known(team())
+    ids = [[x.id for x in incidents([alert('robot_down', 'r1')], one)] for one in states]
     assert ids == [['unfit:r1'], ['unfit:r1']]
 
 
 def test_robots_that_are_stuck_at_a_door_are_one_incident_from_the_start():
-    own = SimpleNamespace(
-        wait=Wait(WaitKind.DOOR, 'gate'), unfit_reason='', is_witness=False, pose=Pose2D(1.0, 0.0)
-    )
-    state = TeamState(team(), {'r1': own, 'r2': own}, places=PLACES)
+    own = {'wait': Wait(WaitKind.DOOR, 'gate'), 'pose': Pose2D(1.0, 0.0)}
+    state = known(team(), {x: robot(x, **own) for x in ('r1', 'r2')})
     stuck = [alert('robot_stuck', x, f'{x} waits for gate; check the door') for x in ('r1', 'r2')]
-    (early,) = incidents_of(stuck, state)
-    (late,) = incidents_of([*stuck, alert('floor_blocked', 'gate', kind='door')], state)
+    (early,) = incidents(stuck, state, PLACES)
+    (late,) = incidents([*stuck, alert('floor_blocked', 'gate', kind='door')], state, PLACES)
     assert early.id == late.id == 'floor_blocked:gate'
     assert (early.place, early.next_step) == ('at pharmacy', 'Check the door')
 
@@ -129,29 +132,27 @@ def test_robots_that_are_stuck_at_a_door_are_one_incident_from_the_start():
 def test_a_stuck_robot_stays_one_incident_when_it_blocks_others():
     remedies = (Remedy('Take t back', 'take_back', {'task_id': 't'}),)
     for code in ('robot_stuck', 'floor_blocked'):
-        (found,) = incidents_of([alert(code, 'r1', remedies=remedies)], TeamState(team()))
+        (found,) = incidents([alert(code, 'r1', remedies=remedies)], known(team()))
         assert (found.id, found.remedies) == ('robot_stuck:r1', remedies)
 
 
 def test_a_stop_of_all_needs_no_alert_unless_a_robot_is_not_heard():
     stopped = dict.fromkeys(('r1', 'r2', 'r3'), STOPPED)
-    assert [x.id for x in incidents_of([], TeamState(team(**stopped)))] == ['team_stopped:team']
-    assert incidents_of([], TeamState(team(['r1'], **stopped))) == ()
-    (found,) = incidents_of([alert('tasks_blocked', 'r2')], TeamState(team(['r1'], **stopped)))
+    assert [x.id for x in incidents([], known(team(**stopped)))] == ['team_stopped:team']
+    assert incidents([], known(team(['r1'], **stopped))) == ()
+    (found,) = incidents([alert('tasks_blocked', 'r2')], known(team(['r1'], **stopped)))
     assert found.id == 'team_stopped:team' and 'r1' in found.detail
 
 
 def test_a_stop_of_all_is_one_incident():
     stopped = dict.fromkeys(('r1', 'r2', 'r3'), STOPPED)
-    (found,) = incidents_of(
-        [alert('tasks_blocked', x) for x in stopped], TeamState(team(**stopped))
-    )
+    (found,) = incidents([alert('tasks_blocked', x) for x in stopped], known(team(**stopped)))
     assert found.cause == 'team_stopped'
 
 
 def test_unlabelled_places_are_named_only_in_commands():
     text = 'r1, near way_129, waits; run `muster lane open way_129 pharmacy`'
-    (found,) = incidents_of([alert('robot_stuck', 'r1', text)], TeamState(team(), places=PLACES))
+    (found,) = incidents([alert('robot_stuck', 'r1', text)], known(team()), PLACES)
     assert found.detail == text.replace('near way_129', '5 m from pharmacy')
     assert place_of(Pose2D(1.0, 0.0), PLACES) == 'at pharmacy'
 
@@ -170,14 +171,14 @@ def test_a_request_for_help_that_comes_back_offers_something_else(returns, opera
         reason='no way',
     )
     controls = Controls(help=(request,), episodes={'needs_help:r1': Episode(1.0, returns)})
-    (found,) = incidents_of([alert('robot_stuck', 'r1')], TeamState(team(), controls=controls))
+    (found,) = incidents([alert('robot_stuck', 'r1')], known(team(), controls=controls))
     assert (found.returns, [x.operation for x in found.remedies]) == (returns, [operation])
     assert ('come back' in found.next_step) == bool(returns)
 
 
 def test_only_a_webhook_that_asks_is_told_of_incidents():
     conditions = Conditions(with_incidents=True)
-    fall = incidents_of([], TeamState(team(r1='fallen')))
+    fall = incidents([], known(team(r1='fallen')))
     looks = [Look(is_led=True, is_settled=True, incidents=x) for x in (fall, ())]
     notices = [x for look in looks for _ in range(2 * STEADY_LOOKS) for x in conditions.take(look)]
     told = [(x.event.kind, x.event.data['id']) for x in notices]
@@ -213,5 +214,5 @@ def test_a_fall_is_shown_at_once_and_a_second_one_gets_another_step(server, call
 def test_a_task_that_no_stopped_robot_takes_is_part_of_the_stop():
     stopped = dict.fromkeys(('r1', 'r2', 'r3'), STOPPED)
     untaken = alert('tasks_blocked', 'task_0002', kind='task')
-    (found,) = incidents_of([untaken], TeamState(team(**stopped)))
+    (found,) = incidents([untaken], known(team(**stopped)))
     assert (found.cause, found.alerts) == ('team_stopped', (untaken,))

@@ -9,7 +9,7 @@ from tests.virtual_hall import write_hall
 
 from muster import Client
 from muster.cli.main import cli
-from muster.client.ros.alerts import ActiveAlerts
+from muster.client.active_alerts import ActiveAlerts
 from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy

@@ -32,9 +32,9 @@ def test_a_fall_is_one_true_incident_with_a_banner(judge):
 
 
 def test_an_incident_about_the_wrong_robot_is_false_and_misses_its_cause(judge, monkeypatch):
-    real = judge.active_incidents
+    real = judge.incidents_of
     monkeypatch.setattr(
-        judge, 'active_incidents', lambda *given: [replace(x, subject='r2') for x in real(*given)]
+        judge, 'incidents_of', lambda *given: [replace(x, subject='r2') for x in real(*given)]
     )
     figures = play(judge)
     assert (figures['causes_missed'], figures['false_incidents']) == (1, 1)

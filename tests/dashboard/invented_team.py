@@ -15,6 +15,7 @@ from collections import deque
 
 import msgspec
 
+from muster.client.team_state import TeamState
 from muster.core.coordinator.base.views import (
     DiskView,
     GroupView,
@@ -33,8 +34,8 @@ WORK_S = 4.0
 SQUAD_SIZE = 7
 
 
-class InventedTeam:
-    """Has the attributes of a `TeamObserver`.
+class InventedTeam(TeamState):
+    """The state of a made-up team, whose time is also the client's.
 
     Parameters
     ----------
@@ -42,20 +43,23 @@ class InventedTeam:
     old_tasks : done before the beginning.
     """
 
+    now = 1000.0
+
     def __init__(
         self, world: World, robots: int = 5, open_tasks: int = 8, old_tasks: int = 0, seed: int = 1
     ) -> None:
+        super().__init__(lambda: self.now)
+        self.told_alerts = ()
+        self.controls_version = 3, 90
         self._rng = random.Random(seed)
         self._roadmap = world.roadmap()
         self._goals = [name for name, one in world.places.items() if one.kind != 'waypoint']
         self._open_tasks = open_tasks
-        self.now = 1000.0
         self.records: deque[Record] = deque()
         """Events since somebody last took them."""
         self._ledger: dict[str, Task] = {}
         self._ways: dict[RobotId, list[Pose2D]] = {}
         self._busy_until: dict[RobotId, float] = {}
-        self.robots: dict[RobotId, RobotView] = {}
         for number in range(robots):
             squad = f'squad_{1 + number // SQUAD_SIZE}' if robots > SQUAD_SIZE else 'alpha'
             view = self._robot(f'g1_{number + 1}', squad)
@@ -68,10 +72,6 @@ class InventedTeam:
         self.at_home: set[RobotId] = set()
         self.silent: set[RobotId] = set()
         """Robots that nobody hears."""
-        self.heard_at: dict[RobotId, float] = {}
-        self.team_heard_at = 0.0
-        self.team: TeamView | None = None
-        self.tasks: tuple[Task, ...] = ()
         self.step(0.0)
 
     def step(self, seconds: float) -> None:
@@ -85,7 +85,10 @@ class InventedTeam:
                 self.heard_at[name] = self.now
         self.tasks = tuple(self._ledger.values())
         self.team = self._team()
-        self.team_heard_at = self.now
+        self.team_stamp = self.team_heard_at = self.now
+
+    def active_alerts(self):
+        return self.told_alerts
 
     def change(self, name: RobotId, **fields: object) -> None:
         """Have a robot say something else of itself from now on."""
@@ -98,9 +101,9 @@ class InventedTeam:
     def say(self, kind: str, severity: Severity = Severity.INFO, **fields: object) -> None:
         """An event."""
         values = {'robot': 'g1_1', **fields}
-        self.records.append(
-            Record(at=self.now, steady=self.now, kind=kind, severity=severity, **values)
-        )
+        record = Record(at=self.now, steady=self.now, kind=kind, severity=severity, **values)
+        self.records.append(record)
+        self.hear_event(record)
 
     def _submit(self) -> Task:
         kind = self._rng.choice(['inspect', 'inspect', 'go_to', 'carry_parcel'])

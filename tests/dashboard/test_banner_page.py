@@ -35,7 +35,7 @@ def test_a_stop_and_a_fall_fill_banners_on_a_tablet(page, stage):
     for name in ('g1_1', 'g1_2', 'g1_3', 'g1_4'):
         show.team.change(name, is_fit=False, unfit_reason=STOPPED)
     stop = OpenStop('anna/1', (), is_for_all=True)
-    show.document.hear_controls(Controls(stops=(stop,), fallen=('g1_2',)))
+    show.team.controls = Controls(stops=(stop,), fallen=('g1_2',))
     show.go_on()
     expect(page.locator('.banner:visible')).to_contain_text([re.compile('g1_5.*anna'), 'g1_2'])
     expect(page).to_have_title(re.compile('STOP.*FALLEN'))

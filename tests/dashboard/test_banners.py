@@ -4,29 +4,38 @@
 """The banners that a client computes from what it hears of a team in virtual time."""
 
 import contextlib
-from types import SimpleNamespace
 
 import pytest
 
 from muster.client import OutcomeUnknownError
-from muster.client.jobs.alerts import active_alerts
-from muster.core.coordinator.base.views import Controls
+from muster.client.incidents import incidents_of
 from muster.dashboard.banners import banners_of
 from muster.testing import VirtualTeam
+
+from .known_team import known
 
 
 class Watched:
     def __init__(self, team):
         self.team, self.client = team, team.client
-        self.observer, self.records = team._link.observer, []
-        self.observer.hear_records(self.records.append)
+        self.observer = team._link.observer
         self.follower = next(x for x in sorted(self.client.status().robots) if x != team.leader)
 
-    def banners(self, seconds=1.0, records=None):
+    def banners(self, seconds=1.0):
         self.team.run(seconds)
         self.observer.look()
-        records = self.records if records is None else records
-        return {x.kind: x for x in banners_of(self.observer, self.observer.controls, records)}
+        return {x.kind: x for x in banners_of(self.observer)}
+
+    def estop(self):
+        with contextlib.suppress(OutcomeUnknownError):
+            self.client.estop()
+
+    def lose_majority(self):
+        leader = self.team.leader
+        absent = tuple(sorted((leader, min(self.observer.robots.keys() - {leader}))))
+        for robot in absent:
+            self.team.cut_power(robot)
+        return absent
 
 
 @pytest.fixture
@@ -43,7 +52,8 @@ def test_a_stop_shows_who_and_when_until_it_is_released(watched):
     assert (stop.is_committed, stop.unconfirmed, len(stop.robots)) == (True, (), 3)
     assert stop.by
     assert stop.since == pytest.approx(began, abs=1.0)
-    assert watched.banners(records=[])['stop'].robots == stop.robots
+    watched.observer.onsets.clear()
+    assert watched.banners()['stop'].robots == stop.robots
     watched.client.release_estop()
     assert not watched.banners()
 
@@ -74,8 +84,9 @@ def test_a_client_that_has_heard_no_leader_names_the_absent_robots_too(watched):
         watched.client.estop()
     watched.banners(15.0)
     robots = {name: x for name, x in watched.observer.robots.items() if name not in absent}
-    heard, alerts = SimpleNamespace(team=None, robots=robots), active_alerts(watched.observer)
-    stop, majority = banners_of(heard, Controls(), watched.records, alerts)
+    newcomer = known(robots=robots)
+    newcomer.recall(watched.observer.onsets.values())
+    stop, majority = banners_of(newcomer, (), watched.observer.active_alerts())
     assert (stop.is_committed, stop.unconfirmed) == (False, absent)
     assert (majority.kind, majority.robots) == ('majority', absent)
     assert stop.since < majority.since < stop.since + 15.0
@@ -98,3 +109,57 @@ def test_a_pause_shows_who_and_when(watched):
     assert pause.since is not None
     watched.client.resume()
     assert not watched.banners()
+
+
+def test_a_stop_is_not_confirmed_by_the_last_report_of_a_silent_robot(watched):
+    watched.client.estop()
+    assert watched.banners()['stop'].unconfirmed == ()
+    absent = watched.lose_majority()
+    for _ in range(8):
+        banners = watched.banners(5.0)
+        assert banners.keys() == {'stop', 'majority'}
+        assert banners['stop'].unconfirmed == absent
+
+
+def test_an_evacuation_stays_as_last_heard_while_the_majority_is_lost(watched):
+    watched.client.evacuate()
+    assert watched.banners()['evacuation'].as_of is None
+    lost_at = watched.team.now
+    watched.lose_majority()
+    for _ in range(8):
+        banners = watched.banners(5.0)
+        assert banners.keys() == {'evacuation', 'majority'}
+        assert banners['evacuation'].as_of == pytest.approx(lost_at, abs=0.1)
+
+
+def test_a_stop_during_an_evacuation_is_no_critical_incident(watched):
+    watched.client.evacuate()
+    watched.team.run(1.0)
+    watched.client.estop()
+    for _ in range(12):
+        assert watched.banners(5.0).keys() == {'stop', 'evacuation'}
+        assert [(x.cause, x.priority) for x in incidents_of(watched.observer)] == [
+            ('team_stopped', 'high')
+        ]
+
+
+def test_a_dead_robot_leaves_the_stop_unconfirmed_until_its_floor_is_cleared(watched):
+    watched.team.cut_power(watched.follower)
+    watched.estop()
+    assert watched.banners(20.0)['stop'].unconfirmed == (watched.follower,)
+    watched.client.clear_floor(watched.follower)
+    stop = watched.banners(6.0)['stop']
+    assert (stop.unconfirmed, len(stop.robots)) == ((), 2)
+    watched.client.release_estop(*stop.robots)
+    assert not watched.banners()
+
+
+def test_a_missed_release_does_not_leave_a_fallen_robot_stopped(watched):
+    watched.team.inject('torque_loss', watched.follower)
+    watched.client.estop()
+    assert watched.banners()['stop'].unconfirmed == ()
+    told = dict(watched.observer.onsets)
+    watched.client.release_estop()
+    watched.team.run(10.0)
+    watched.observer.onsets = told
+    assert watched.banners(0.0).keys() == {'fall'}

@@ -21,7 +21,7 @@ import requests
 from msgspec.structs import replace
 from tests.waiting import wait_until
 
-from muster.client.jobs.alerts import alert_of
+from muster.client.team_state import alert_of
 from muster.core.alerts import Cause, OpenAlert, Subject
 from muster.core.coordinator.base.views import Controls
 from muster.core.remedies import Remedy
@@ -60,7 +60,7 @@ def test_an_evacuation_is_started_shown_and_ended(page, stage):
     page.locator('#confirm .primary').click()
     expect(page.locator('.message')).to_have_count(1)
     show.team.pause = Pause.HOLDING
-    show.document.hear_controls(Controls(is_evacuating=True))
+    show.team.controls = Controls(is_evacuating=True)
     show.go_on()
     expect(page.locator('#notice')).to_contain_text('evacuated')
     expect(page.locator('#resume')).to_be_hidden()
@@ -76,7 +76,7 @@ def test_a_robot_is_paused_and_resumed(page, stage):
     page.keyboard.press('2')
     page.locator('.robot-row', has_text='g1_3').click()
     page.get_by_text('Pause robot').click()
-    show.document.hear_controls(Controls(paused=('g1_3',)))
+    show.team.controls = Controls(paused=('g1_3',))
     show.go_on()
     page.get_by_text('Resume robot').click()
     page.locator('#confirm .primary').click()
@@ -92,7 +92,7 @@ def test_a_robot_is_paused_and_resumed(page, stage):
 def show_down(show, names, at, seen=(), remedies=()):
     causes = (Cause(Subject('robot', name), f'{name} has fallen', remedies) for name in names)
     alerts = (OpenAlert('robot_down', one, 'g1_1', 1, at, at) for one in causes)
-    show.document.hear_alerts(tuple(alert_of(x, Controls(acknowledgements=seen)) for x in alerts))
+    show.team.told_alerts = tuple(alert_of(x, Controls(acknowledgements=seen)) for x in alerts)
     show.go_on()
 
 
@@ -214,7 +214,7 @@ def test_a_job_is_saved_and_started_at_a_time_in_the_name_of_the_operator(page, 
     page.keyboard.press('Enter')
     expect(page.locator('.message')).to_have_count(1)
     (saved,) = stage.contact.asked
-    show.document.hear_jobs((SavedJob(saved.name, saved.spec),))
+    show.team.jobs = (SavedJob(saved.name, saved.spec),)
     show.go_on()
     open_tab(page, 'schedules')
     page.locator('.job', has_text='<b>Round').get_by_role('button', name='Start').click()
@@ -232,8 +232,8 @@ def test_a_job_is_saved_and_started_at_a_time_in_the_name_of_the_operator(page, 
 @pytest.mark.browser
 def test_rows_and_the_traffic_tab_say_who_waits_for_what(page, stage):
     show = Show(stage)
-    show.document.hear_controls(Controls(paused=('g1_3',)))
-    shown = show.document.write(show.team, show.team.now, show.team.now)
+    show.team.controls = Controls(paused=('g1_3',))
+    shown = show.document.write(show.team)
     wait = {'kind': 'zone', 'words': 'aisle_a', 'by': 'aisle_a'}
     held = [{'line': [[0, 0]], 'radius': 0.5}]
     shown['robots']['g1_1'] |= {'wait': wait, 'waits_for': 'g1_2', 'held': held, 'route': []}

@@ -20,7 +20,7 @@ def test_expected_and_actual_orders_are_shown(page, stage):
     for number in range(20):
         minute = Minute(number, {origin: number % 5}, expected=1.5, came=number % 5)
         history = history.after(minute, (3.0,) * 10, {origin: 30.0})
-    show.document.hear_controls(Controls(demand=view_of(history)))
+    show.team.controls = Controls(demand=view_of(history))
     show.go_on()
     open_tab(page, 'traffic')
     groups = page.locator('.traffic .group')

@@ -37,7 +37,7 @@ STUCK = HelpRequest(
 
 
 def ask(show, *open_requests):
-    show.document.hear_controls(Controls(help=open_requests))
+    show.team.controls = Controls(help=open_requests)
     show.go_on()
 
 

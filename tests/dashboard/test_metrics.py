@@ -44,7 +44,7 @@ class Watched:
     def __init__(self) -> None:
         self.team = InventedTeam(WORLD, open_tasks=0)
         self.metrics = TeamMetrics()
-        self.metrics.controls = Controls(
+        self.team.controls = Controls(
             stations=(
                 StationStatus(name='press', state='full', count=1),
                 StationStatus(name='rack'),
@@ -59,7 +59,7 @@ class Watched:
         team.now += seconds
         team.team_heard_at = team.now
         team.heard_at |= dict.fromkeys(team.robots.keys() - team.silent, team.now)
-        self.metrics.update(team, team.now, team.now, {'zone': 2.5}, {'g1_1': 1e6})
+        self.metrics.update(team, {'zone': 2.5}, {'g1_1': 1e6})
 
     def values(self, name: str, **labels: str) -> list[float]:
         families = text_string_to_metric_families(self.metrics.text().decode())
@@ -145,7 +145,8 @@ def test_what_is_not_known_is_left_out(watched: Watched) -> None:
     assert watched.values('robot_up') == [0, 1, 1, 1, 1]
     assert len(watched.values('robot_battery_ratio')) == 3
     assert watched.values('commit_latency_seconds') == [], 'the silent robot led'
-    watched.metrics.update(watched.team, watched.team.now, watched.team.now + 5, {}, {})
+    watched.team.now += 5
+    watched.metrics.update(watched.team, {}, {})
     assert (watched.values('team_up'), watched.values('tasks')) == ([0], [])
     assert watched.values('tasks_ended_total') == [0, 0, 0]
 
@@ -219,7 +220,7 @@ def test_stops_stations_and_loads_are_shown_while_a_leader_is_heard() -> None:
     assert watched.values('station_loads') == [1]
     assert watched.values('loads', location='robot') == [sum(watched.values('loads'))] == [1]
 
-    watched.metrics.controls = Controls(is_shut_down=True)
+    watched.team.controls = Controls(is_shut_down=True)
     watched.update()
     watched.metrics.begin()
     assert (watched.values('team_shut_down'), watched.values('loads')) == ([1], [])

@@ -7,6 +7,7 @@ import asyncio
 
 import pytest
 from msgspec.structs import replace
+from tests.dashboard.known_team import known
 from tests.virtual_hall import WORLD, Ask, write_hall
 
 from muster.core.coordinator.base.views import ResourceView
@@ -36,7 +37,7 @@ def shown(team, age_s=0.0):
             waits = TaskWaits().refresh(board.tasks, robot.host.explain)
             floor = None if board.group else robot.host.floor_use()
             heard.hear(Outlook(board.group, board.view.term, waits, floor), 0.0)
-    robots = {name: robot_row(None, view) for name, view in views.items()}
+    robots = {name: robot_row(known(robots=views), name, None) for name in views}
     return heard.add_to({'robots': robots, 'vehicles': {}}, (), age_s)
 
 

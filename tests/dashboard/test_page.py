@@ -110,7 +110,7 @@ class Show:
         self.team.step(seconds)
         while self.team.records:
             self.document.hear(self.team.records.popleft())
-        shown = self.document.write(self.team, self.team.now, self.team.now)
+        shown = self.document.write(self.team)
         self.stage.show({**shown, **changes})
 
 
@@ -636,7 +636,7 @@ def test_a_schedule_is_added_listed_and_removed(page: Any, stage: PageStage) -> 
         0,
     )
     assert schedule.spec.deadline_s == 300.0, 'it counts from each occurrence'
-    show.document.hear_schedules((ScheduleStatus(schedule=schedule, next_at=show.team.now + 60),))
+    show.team.schedules = (ScheduleStatus(schedule=schedule, next_at=show.team.now + 60),)
     show.go_on()
     expect(page.locator('.schedule')).to_contain_text('0 6 * * 1-5 (Europe/Berlin) · next in 60 s')
     page.locator('.schedule').get_by_role('button').click()
@@ -644,7 +644,7 @@ def test_a_schedule_is_added_listed_and_removed(page: Any, stage: PageStage) -> 
         page.locator('#confirm .primary').click()
     removal = stage.contact.asked[-1]
     assert removal == RemoveSchedule(removal.request_id, '__proto__')
-    show.document.hear_schedules(())
+    show.team.schedules = ()
     show.go_on()
     expect(page.locator('.schedule')).to_have_count(0)
 

@@ -181,7 +181,7 @@ def test_robots_on_other_levels_are_found(page, stage):
     for name, level in zip(team.robots, ('', '', 'top'), strict=True):
         team.change(name, pose=Pose2D(3.0, 3.0, 0.0, level))
     document = TeamDocument(lambda name: Floor(test_traffic.TEAM, test_traffic.SITE))
-    stage.show(document.write(team, team.now, team.now))
+    stage.show(document.write(team))
     elsewhere = page.locator('#map-elsewhere')
     expect(elsewhere).to_contain_text('1 robot')
     elsewhere.click()

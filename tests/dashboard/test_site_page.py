@@ -174,8 +174,8 @@ def switch(show, **controls):
     sites = show.stage.contact.robots.sites
     file = describe_bytes('warehouse.yaml', b'')[0]
     versions = tuple(SiteVersion(one.version, file, '<b>anna', 1000.0) for one in sites)
-    show.document.hear_controls(Controls(sites=SiteHistory(versions), **controls))
-    show.document.hear_world('invented', world_of(sites[-1].text))
+    show.team.controls = Controls(sites=SiteHistory(versions), **controls)
+    show.document.hear_world('invented', world_of(sites[-1].text), {})
     show.go_on()
 
 

@@ -55,7 +55,7 @@ def shown(*records):
     document = TeamDocument(lambda name: floor)
     for record in records:
         document.hear(record)
-    return document.write(team, team.now, team.now), floor
+    return document.write(team), floor
 
 
 def blocker_event(kind, entry):

@@ -9,7 +9,7 @@ from typing import Any
 
 import msgspec
 
-from muster.client.ros.squads import squads_in, with_crews, with_robots
+from muster.client.squads import squads_in, with_crews, with_robots
 from muster.core.coordinator.base.views import RobotSummary, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec, TaskState

@@ -26,7 +26,7 @@ def test_slots_are_shown_by_group_and_an_operator_sets_a_state(page, stage):
             StationStatus(name=places[0], group='rack', capacity=2, **fields),
             StationStatus(name=places[1], group='rack', state='full', count=1, loads=('<i>7',)),
         )
-        show.document.hear_controls(Controls(stations=(*rack, StationStatus(name=places[2]))))
+        show.team.controls = Controls(stations=(*rack, StationStatus(name=places[2])))
         show.go_on()
 
     show, places = Show(stage), ('station_1', 'station_2', 'pick_north')
@@ -56,7 +56,7 @@ def test_an_operator_decides_a_step_of_unknown_outcome(page, stage, tmp_path):
         for outcome in ('sent', 'unknown'):
             client.report_command('press', client.stations()[0].command.number, outcome)
         team.run_until(lambda: any(one.code == 'outcome_unknown' for one in client.alerts()))
-        show.document.hear_alerts(tuple(client.alerts()))
+        show.team.told_alerts = tuple(client.alerts())
         show.go_on()
         page.locator('button.headline', has_text=task.id).first.click()
         expect(page.locator('.decision button')).to_have_count(3)

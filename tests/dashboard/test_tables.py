@@ -20,6 +20,8 @@ from muster.dashboard.tables import (
 )
 from muster.invariants import Record
 
+from .known_team import known
+
 
 def text_of(*parts: object) -> str:
     console = Console(width=200, file=io.StringIO())
@@ -95,19 +97,19 @@ def test_the_team_in_one_line():
     assert 'quorum' in line
     assert 'pending 1   awarded 2   executing 3   done 4   failed 0   cancelled 0' in line
     assert 'NO QUORUM' in text_of(team_line(team(has_quorum=False)))
-    assert 'no leader has been heard' in text_of(team_line(None))
+    assert 'no leader is heard' in text_of(team_line(None))
 
 
 def test_robots_by_their_own_word():
     view = robot('b', task_id='t1', activity='walking', progress=0.5, schedule=('t2', 't3'))
-    table = text_of(robots_table(team(summary('a'), summary('b')), {'b': view}))
+    table = text_of(robots_table(known(team(summary('a'), summary('b')), {'b': view})))
     row = next(line for line in table.splitlines() if line.strip().startswith('b'))
     for expected in ('follower', '12.0%', 't1', 'walking', '█████░░░░░', 't2, t3'):
         assert expected in row
 
 
 def test_a_robot_that_says_nothing_is_shown_by_its_leader():
-    table = text_of(robots_table(team(summary('a', queued=2, task_id='t7')), {}))
+    table = text_of(robots_table(known(team(summary('a', queued=2, task_id='t7')), {})))
     assert 'leader' in table
     assert 't7' in table
     assert '2 queued' in table
@@ -115,7 +117,7 @@ def test_a_robot_that_says_nothing_is_shown_by_its_leader():
 
 def test_a_dead_robot_is_gone_whatever_it_said_last():
     dead = summary('b', is_alive=False, silent_s=7.2)
-    table = text_of(robots_table(team(dead), {'b': robot('b', task_id='t1')}))
+    table = text_of(robots_table(known(team(dead), {'b': robot('b', task_id='t1')})))
     assert 'gone' in table
     assert 'silent for 7 s' in table
     assert 't1' not in table
@@ -123,7 +125,7 @@ def test_a_dead_robot_is_gone_whatever_it_said_last():
 
 def test_an_unfit_robot_says_why():
     assert 'fallen' in text_of(
-        robots_table(None, {'b': robot('b', is_fit=False, unfit_reason='fallen')})
+        robots_table(known(None, {'b': robot('b', is_fit=False, unfit_reason='fallen')}))
     )
 
 

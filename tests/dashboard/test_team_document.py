@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 
 from muster.client.transport import Alert
+from muster.core.coordinator.base.views import Controls
 from muster.core.types import Severity, TaskState
 from muster.dashboard.web.document import CHARGE_S, STEP_M, TeamDocument
 from muster.dashboard.web.floor import Floor
@@ -40,7 +41,7 @@ class Story:
     def write(self) -> dict[str, Any]:
         while self.team.records:
             self.document.hear(self.team.records.popleft())
-        return self.document.write(self.team, self.team.now, self.team.now)
+        return self.document.write(self.team)
 
 
 @pytest.fixture
@@ -80,13 +81,12 @@ def test_a_robot_is_on_its_way_to_where_its_task_is(story: Story) -> None:
 def test_nothing_is_planned_over_a_closed_lane(story: Story) -> None:
     story.tell(1.0)
     lanes = story.document._floor_drawn['lanes']
-    for a, b in lanes:
-        story.team.say('lane_closed', detail=f'{a} to {b}')
+    story.team.controls = Controls(closed_lanes=tuple(map(tuple, lanes)))
     shown = story.tell()
     assert len(shown['closed']) == len(lanes)
     assert max(len(robot['way']) for robot in shown['robots'].values()) <= 2
     a, b = lanes[0]
-    story.team.say('lane_opened', detail=f'{a} to {b}')
+    story.team.controls = Controls(closed_lanes=tuple(map(tuple, lanes[1:])))
     assert f'{a}|{b}' not in story.tell()['closed']
 
 
@@ -103,10 +103,10 @@ def test_an_alert_stays_until_it_has_ended(story: Story) -> None:
     told = Alert(
         robot='g1_1', code='robot_down', text='disk full', at=7.0, level=2, subject='g1_2'
     )
-    story.document.hear_alerts((told,))
+    story.team.told_alerts = (told,)
     (alert,) = story.tell()['alerts'].values()
     assert (alert['severity'], alert['kind']) == ('ERROR', 'robot_down')
-    story.document.hear_alerts(())
+    story.team.told_alerts = ()
     shown = story.tell()
     assert not shown['alerts']
     assert [*shown['events'].values()][-1]['detail'] == 'ended: disk full'
@@ -146,6 +146,6 @@ def test_it_says_whether_there_is_a_team_at_all(story: Story) -> None:
     assert story.write()['sight'] == {'state': 'leaderless'}
     story.team.heard_at = dict.fromkeys(story.team.heard_at, story.team.now - 5)
     assert story.write()['sight'] == {'state': 'silent', 'silent_s': 5}
-    story.team.heard_at.clear()
+    story.team.robots.clear()
     story.team.team = None
     assert story.write()['sight'] == {'state': 'nobody'}

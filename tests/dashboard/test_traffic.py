@@ -191,7 +191,7 @@ def test_the_page_and_the_report_agree_on_every_level():
             team.say('task_done', task_id='t', subject='g1_2')
             history.append(team.records.pop())
             document.hear(history[-1])
-        live = document.write(team, team.now, team.now)['traffic']
+        live = document.write(team)['traffic']
         times = {'at': team.now, 'steady': team.now}
         for name, view in team.robots.items():
             history.append(Record(kind=ROBOT_POSE, subject=name, data=pose_data(view), **times))

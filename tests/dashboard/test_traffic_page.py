@@ -32,7 +32,7 @@ def test_the_tab_shows_throughput_causes_and_each_levels_heat(page, stage):  # n
     def run(seconds):
         for _ in range(seconds):
             team.step(1.0)
-            shown = document.write(team, team.now, team.now)
+            shown = document.write(team)
         stage.show(shown)
 
     def expect_heat(x, y, *, is_hot):

@@ -48,7 +48,7 @@ UNHEARD = VehicleView(name='mule', is_commanded=True)
 
 
 def show_vehicles(show: Show, *vehicles: VehicleView, paused: tuple[str, ...] = ()) -> None:
-    show.document.hear_controls(Controls(vehicles=vehicles, paused=paused))
+    show.team.controls = Controls(vehicles=vehicles, paused=paused)
     show.go_on()
 
 

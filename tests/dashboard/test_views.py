@@ -10,16 +10,13 @@ from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.views import Board, LineView, LiveView, NoView, view_of
 from muster.invariants import Record
 
+from .known_team import known
 from .test_tables import robot, summary, task, team
 
 
-class Heard:
-    """An observer that has heard this."""
-
-    def __init__(self) -> None:
-        self.team = team(summary('a'), summary('b'))
-        self.robots = {'b': robot('b')}
-        self.tasks = tuple(task(id=f't{number:02}') for number in range(1, 31))
+def heard_team():
+    tasks = [task(id=f't{number:02}') for number in range(1, 31)]
+    return known(team(summary('a'), summary('b')), {'b': robot('b')}, tasks=tasks)
 
 
 def record(kind: str = 'task_done', severity: int = Severity.INFO) -> Record:
@@ -33,7 +30,7 @@ def shown(console: Console) -> str:
 
 def test_the_live_view_shows_the_board():
     console = Console(file=io.StringIO(), force_terminal=True, width=150, height=50)
-    board = Board('the title', Heard(), now=9.0, expected_tasks=40, footer='the footer')
+    board = Board('the title', heard_team(), now=9.0, expected_tasks=40, footer='the footer')
     with LiveView(board, console) as view:
         view.hear(record())
         view.refresh()
@@ -47,7 +44,7 @@ def test_the_live_view_shows_the_board():
 
 def test_a_small_terminal_shows_what_is_open_and_what_ended_last():
     console = Console(file=io.StringIO(), force_terminal=True, width=80, height=24)
-    heard = Heard()
+    heard = heard_team()
     heard.tasks = (
         task(TaskState.PENDING, id='open01'),
         *(task(id=f'over{number:02}') for number in range(20)),
@@ -66,7 +63,7 @@ def test_a_small_terminal_shows_what_is_open_and_what_ended_last():
 
 def test_lines_where_there_is_no_terminal():
     console = Console(file=io.StringIO())
-    with LineView(Board('the title', Heard(), started_at=1.0), console) as view:
+    with LineView(Board('the title', heard_team(), started_at=1.0), console) as view:
         view.hear(record())
         view.hear(record(ROBOT_POSE))
         view.hear(record('chatter', Severity.DEBUG))
@@ -75,7 +72,7 @@ def test_lines_where_there_is_no_terminal():
 
 
 def test_the_view_suits_the_place_that_it_goes_to(capsys):
-    board = Board('the title', Heard())
+    board = Board('the title', heard_team())
     assert isinstance(view_of(board), LineView)
     assert isinstance(view_of(board, is_wanted=False), NoView)
     with view_of(board, to_stderr=True):

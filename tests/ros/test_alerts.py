@@ -13,7 +13,6 @@ from muster_msgs.msg import RobotStatus
 from wire import RobotProcesses, Wire
 
 from muster.client.errors import NoTeamError
-from muster.client.jobs.alerts import active_alerts
 from muster.client.ros import observer as observer_module
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.team_link import TeamLink
@@ -34,6 +33,7 @@ class Client:
         self.now = 1000.0
         self.wire = wire
         self.observer = TeamObserver(wire.node)
+        self.observer.clock = self.monotonic
         self._page = TeamDocument(lambda team: None)
         self.observer.hear_records(self._page.hear)
         self._publishers: dict[str, Any] = {}
@@ -45,8 +45,7 @@ class Client:
     def alerts(self) -> set[tuple[str, str]]:
         """The robot and code of each, which the page must agree with."""
         self.observer.check_alerts()
-        self._page.hear_alerts(active_alerts(self.observer))
-        shown = self._page.write(self.observer, 0.0, self.now)['alerts']
+        shown = self._page.write(self.observer)['alerts']
         assert {(x['robot'], x['kind']) for x in shown.values()} == set(self.observer.alerts)
         return set(self.observer.alerts)
 
@@ -133,7 +132,7 @@ def test_a_door_that_two_robots_report_is_one_alert_with_its_first_start(wire: W
     late = TeamObserver(wire.node)
 
     def shown() -> list[tuple[str, str]]:
-        return [(one.subject, one.robot) for one in active_alerts(late)]
+        return [(one.subject, one.robot) for one in late.active_alerts()]
 
     wire.until(lambda: len(late.alerts) == 2 and shown() == [('gate', 'r1'), ('up', 'r1')], 'both')
     first.warn(Warn.about('building_unknown', []))

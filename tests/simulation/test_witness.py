@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from rich.console import Console
+from tests.dashboard.known_team import known
 
 from muster.core.ledger.features import Feature
 from muster.core.types import ConfigurationError, Stop, Submit, TaskSpec, TaskState
@@ -114,11 +115,11 @@ def test_operators_see_a_witness_and_no_unfit_robot():
     team = leader.coordinator.team_view(leader.now())
     view = witness.coordinator.robot_view(witness.now())
     (summary,) = (one for one in team.robots if one.is_witness)
-    row = robot_row(summary, view)
+    row = robot_row(known(team, {'laptop': view}), 'laptop', summary)
     assert (summary.robot, row['mode']) == ('laptop', 'well')
     assert not {'x', 'battery'} & row.keys()
     console = Console(width=200, record=True)
-    console.print(robots_table(team, {'laptop': view}, ()))
+    console.print(robots_table(known(team, {'laptop': view})))
     assert ['laptop', 'follower', 'witness'] in map(str.split, console.export_text().splitlines())
 
 

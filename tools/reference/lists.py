@@ -36,7 +36,7 @@ def main() -> None:
         team.step(1.0)
         while team.records:
             document.hear(team.records.popleft())
-        shown = document.write(team, team.now, team.now)
+        shown = document.write(team)
     with PageStage() as stage, open_browser() as browser:
         stage.show(shown)
         size = {'width': 1280, 'height': 560}

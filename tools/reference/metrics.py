@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.core.coordinator.base.views import TeamView
+from muster.core.coordinator.base.views import Controls, TeamView
 from muster.dashboard.metrics import collector
 from reference.tables import reference_table
 
@@ -15,7 +15,7 @@ def describe_metrics() -> str:
     metrics = collector.TeamMetrics()
     metrics.loads = ()
     team = TeamView(**dict.fromkeys(TeamView.__struct_fields__, 0) | {'team': '', 'robots': ()})
-    metrics._snapshot = collector._Snapshot(team, True, 0.0, (), {}, {}, {}, {}, {})
+    metrics._snapshot = collector._Snapshot(team, Controls(), True, 0.0, (), {}, {}, {}, {}, {})
     rows = sorted(
         (
             f'`{family.name}{"_total" * (family.type == "counter")}`',

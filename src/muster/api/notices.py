@@ -26,7 +26,7 @@ from typing import TypeAlias
 import msgspec
 
 from muster.client.incidents import Incident
-from muster.client.jobs.alerts import IncidentWatch, active_alerts
+from muster.client.jobs.alerts import IncidentWatch
 from muster.client.jobs.link import FIND_S, Job, Link
 from muster.client.transport import Alert
 from muster.core.alerts import OF_THE_LEADER, SHUT_DOWN, TEAM, alert_id
@@ -115,8 +115,8 @@ class Listener:
             now=link.now if observer.team is not None else 0.0,
             position=(observer.team.term, link.commit_index) if observer.team else None,
             is_settled=link.monotonic() - self._since > FIND_S,
-            is_led=link.is_led,
-            alerts=active_alerts(observer),
+            is_led=link.observer.is_led,
+            alerts=observer.active_alerts(),
             has_team_alerts=observer.controls.alerts is not None,
             records=tuple(x for x in records if x.kind != 'robot_lost' or x.subject in of_squads),
             heard=frozenset(observer.heard),

@@ -10,12 +10,13 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Protocol, runtime_checkable
 
 import msgspec
 
+from muster.client.team_state import TeamState
 from muster.client.transport import Alert, Transport, missing_voters
 from muster.core.alerts import NEEDS_HELP, NO_LEADER, OF_THE_LEADER, TEAM, Episode, alert_id
 from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
@@ -30,7 +31,6 @@ from muster.core.catalogue.incidents import (
     IncidentKind,
     Priority,
 )
-from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.floor.messages import Immobility
 from muster.core.progress.alerts import BARRIER_KINDS, advice_for
 from muster.core.remedies import Remedy
@@ -85,23 +85,6 @@ class Incident(msgspec.Struct, frozen=True, kw_only=True):
     """It has alerts, and all of them are acknowledged."""
 
 
-@dataclass(frozen=True)
-class TeamState:
-    """What a client has last heard of a team."""
-
-    team: TeamView | None = None
-    robots: Mapping[RobotId, RobotView] = field(default_factory=dict)
-    controls: Controls = field(default_factory=Controls)
-    places: Sequence[PlaceRecord] = ()
-    is_led: bool = True
-    """A leader has been heard lately."""
-    heard: Collection[RobotId] | None = None
-    """The robots whose own reports are current; by default, all."""
-
-    def hears(self, robot: RobotId) -> bool:
-        return self.heard is None or robot in self.heard
-
-
 @dataclass(frozen=True, eq=False)
 class _Sign:
     """An alert, or a state that may explain alerts."""
@@ -130,18 +113,16 @@ async def read_incidents(transport: Transport) -> tuple[Incident, ...]:
 
 async def incidents_by_status(transport: Transport) -> tuple[Incident, ...]:
     """Return the incidents without their returns, which a status does not have."""
-    status, places = await transport.status(), await transport.places()
-    controls = Controls(
-        is_evacuating=status.is_evacuating,
-        paused=status.paused,
-        help=status.help,
-        vehicles=status.vehicles,
-    )
-    return incidents_of(status.alerts, TeamState(status.team, status.robots, controls, places))
+    status, state = await transport.status(), TeamState(lambda: 0.0)
+    state.hear_status(status)
+    return incidents_of(state, await transport.places(), status.alerts)
 
 
-def incidents_of(alerts: Sequence[Alert], state: TeamState) -> tuple[Incident, ...]:
-    """Return the incidents, by priority and then oldest first."""
+def incidents_of(
+    state: TeamState, places: Sequence[PlaceRecord] = (), alerts: Sequence[Alert] | None = None
+) -> tuple[Incident, ...]:
+    """Return the incidents, by priority and then oldest first. `alerts` replace the state's."""
+    alerts = state.active_alerts() if alerts is None else alerts
     signs = [_Sign(x.code, x.subject or x.robot, x.subject_kind, x, x.text) for x in alerts]
     signs += (*_states(alerts, state), *_barriers(alerts, state))
     by_cause: dict[str, list[_Sign]] = {}
@@ -158,7 +139,7 @@ def incidents_of(alerts: Sequence[Alert], state: TeamState) -> tuple[Incident, .
         group = groups.setdefault(alert_id(root.cause, _subject_of(root)), [root])
         group += [sign] * (sign is not group[0])
     found = (
-        _incident(key, group, state)
+        _incident(key, group, state, places)
         for key, group in groups.items()
         if any(one.alert or (one.cause in AT_ONCE and not one.is_doubted) for one in group)
     )
@@ -170,6 +151,7 @@ def _silent(alerts: Iterable[Alert], state: TeamState) -> set[RobotId]:
     but its robots say whom they miss."""
     members = state.team.robots if state.team else ()
     silent = {one.robot for one in members if one.robot and not one.is_alive}
+    silent -= set() if state.is_led else state.current_robots.keys()
     for alert in (one for one in alerts if one.code == NO_LEADER and state.is_led):
         unheard = [x for x in missing_voters([alert]) if not state.hears(x)]
         silent.update(unheard or [alert.robot])
@@ -178,8 +160,8 @@ def _silent(alerts: Iterable[Alert], state: TeamState) -> set[RobotId]:
 
 def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     controls, members = state.controls, state.team.robots if state.team else ()
-    reasons = {x.robot: x.unfit_reason for x in members if x.robot and x.is_alive}
-    reasons |= {name: x.unfit_reason for name, x in state.robots.items() if state.hears(name)}
+    reasons = {name: x.unfit_reason for name, x in state.current_members.items() if x.is_alive}
+    reasons |= {name: x.unfit_reason for name, x in state.current_robots.items()}
     reasons = {name: x for name, x in reasons.items() if x != WITNESS}
     found = {('silent', name): '' for name in _silent(alerts, state)}
     # A robot that is silent, stopped or has another fault does not tell of its fall.
@@ -286,11 +268,14 @@ def _subject_of(sign: _Sign) -> str:
     return TEAM.name if _kind_of(sign.cause).is_shared else sign.subject
 
 
-def _incident(key: str, group: Sequence[_Sign], state: TeamState) -> Incident:
+def _incident(
+    key: str, group: Sequence[_Sign], state: TeamState, places: Sequence[PlaceRecord]
+) -> Incident:
     root, subject = group[0], _subject_of(group[0])
     kind, alerts = _kind_of(root.cause), tuple(one.alert for one in group if one.alert)
     ranks = [kind.priority, *(_kind_of(x.cause).priority for x in group if x.cause in AT_ONCE)]
-    ranks += ('critical' if x.level > 1 else _kind_of(x.code).priority for x in alerts)
+    if not kind.is_meant:
+        ranks += ('critical' if x.level > 1 else _kind_of(x.code).priority for x in alerts)
     own = [root.alert] if root.alert else [x for x in alerts if _tells_of(x, root, subject)]
     keys = [key] if root.cause in (FALLEN, NEEDS_HELP) else [one.id for one in own]
     episodes = [state.controls.episodes.get(one, Episode(0.0)) for one in keys]
@@ -301,9 +286,9 @@ def _incident(key: str, group: Sequence[_Sign], state: TeamState) -> Incident:
     if returns:
         step, remedies = _after_return(step, remedies, returns, state)
     starts = [*(one.since for one in alerts), *(one.since for one in episodes)]
-    where = None if kind.is_shared else _where(group, state)
+    where = None if kind.is_shared else _where(group, state, places)
     name = 'an obstacle' if root.subject_kind == 'obstacle' else subject
-    others = [x for x in state.places if x.name != subject or x.kind != _UNLABELLED]
+    others = [x for x in places if x.name != subject or x.kind != _UNLABELLED]
     return Incident(
         id=key,
         cause=root.cause,
@@ -312,7 +297,7 @@ def _incident(key: str, group: Sequence[_Sign], state: TeamState) -> Incident:
         priority=min(ranks, key=PRIORITIES.index),
         title=_labelled(kind.title.format(name=name), others),
         detail=_labelled(root.detail, others),
-        place=place_of(where, state.places) if where else '',
+        place=place_of(where, places) if where else '',
         where=where,
         next_step=_labelled(step, others),
         remedies=remedies,
@@ -377,7 +362,9 @@ def _view_of(root: _Sign, alerts: Sequence[Alert], state: TeamState) -> RobotId:
     return min(raisers) if len(raisers) == 1 and raisers <= lost else ''
 
 
-def _where(group: Sequence[_Sign], state: TeamState) -> Pose2D | None:
+def _where(
+    group: Sequence[_Sign], state: TeamState, places: Sequence[PlaceRecord]
+) -> Pose2D | None:
     """Find the position of the cause, or else of the first thing that it holds up."""
     vehicles = {one.name: one.pose for one in state.controls.vehicles}
     for sign in group:
@@ -388,7 +375,7 @@ def _where(group: Sequence[_Sign], state: TeamState) -> Pose2D | None:
         if sign.subject_kind == TEAM.kind:
             return None
         names = sign.subject.split(' to ')
-        named = (Pose2D(x.x, x.y, 0.0, x.level) for x in state.places if x.name in names)
+        named = (Pose2D(x.x, x.y, 0.0, x.level) for x in places if x.name in names)
         if at := vehicles.get(sign.subject) or next(named, None):
             return at
     return None

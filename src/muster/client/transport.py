@@ -10,6 +10,7 @@ from typing import Protocol, runtime_checkable
 
 import msgspec
 
+from muster.client.freshness import UNKNOWN, Freshness
 from muster.client.sites import SiteChange, SiteEdit, SiteSource
 from muster.core.alerts import NO_LEADER, SHUT_DOWN, UNHEARD
 from muster.core.coordinator.base.views import ResourceView, RobotView, SquadView, TeamView
@@ -95,6 +96,10 @@ class Status(msgspec.Struct, frozen=True, kw_only=True):
     is_shut_down: bool = False
     """The robots may be switched off; see `Client.shutdown`."""
     stations: tuple[StationStatus, ...] = ()
+    ledger: Freshness = UNKNOWN
+    """Of all but `robots`."""
+    reports: dict[RobotId, Freshness] = {}
+    """Of each of `robots`, which has the last report of a silent robot too."""
 
 
 class Condition(msgspec.Struct, frozen=True):

@@ -10,28 +10,24 @@ and when, so a client that has missed one still shows the banner.
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Literal, Protocol, TypeAlias
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from typing import Literal, TypeAlias
 
 import msgspec
 
+from muster.client.freshness import CURRENT_S
 from muster.client.incidents import place_of
+from muster.client.team_state import RELEASE, STOP, TeamState
 from muster.client.transport import Alert, missing_voters
 from muster.core.alerts import NO_LEADER
-from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.stops.requests import FOR_ALL
 from muster.core.stops.table import OpenStop
 from muster.core.types import FALLEN, STOPPED, Pause, RobotId, person_of
-from muster.invariants.record import Record
 from muster.runtime.site_listing import PlaceRecord
 
 Kind: TypeAlias = Literal['stop', 'fall', 'evacuation', 'silence', 'majority', 'pause']
-Onsets: TypeAlias = dict[tuple[str, RobotId], Record]
-"""The newest event of each kind and subject."""
 NAMED = 6
 """Robots that a headline names. The others are counted."""
-_STOP, _RELEASE = 'robot_stopped', 'robot_released'
-_ONSETS = {_STOP, _RELEASE, 'robot_unfit', 'robot_paused', 'team_paused', 'evacuation_started'}
 
 
 class Banner(msgspec.Struct, frozen=True, kw_only=True):
@@ -52,143 +48,145 @@ class Banner(msgspec.Struct, frozen=True, kw_only=True):
     is_committed: bool | None = None
     """Of a stop: the team's ledger has it."""
     unconfirmed: tuple[RobotId, ...] = ()
-    """Of a stop: the robots and vehicles that may still move."""
-
-
-class Reports(Protocol):
-    """What a client last heard. Every `Observer` has this."""
-
-    @property
-    def team(self) -> TeamView | None: ...
-
-    @property
-    def robots(self) -> Mapping[RobotId, RobotView]: ...
-
-
-def newest_onsets(records: Iterable[Record], known: Onsets | None = None) -> Onsets:
-    """Return the few events that `banners_of` needs, out of any number in any order."""
-    newest = dict(known or {})
-    for one in records:
-        key = one.kind, one.subject
-        if one.kind in _ONSETS and one.at >= newest.get(key, one).at:
-            newest[key] = one
-    return newest
+    """Of a stop: the robots and vehicles of which no current report shows it."""
+    as_of: float | None = None
+    """[s] team time at which it was last known, if it may have changed since."""
 
 
 def banners_of(
-    heard: Reports,
-    controls: Controls,
-    records: Iterable[Record] = (),
-    alerts: Collection[Alert] = (),
-    *,
-    unled_since: float | None = None,
-    silent_since: float | None = None,
-    places: Sequence[PlaceRecord] = (),
+    state: TeamState, places: Sequence[PlaceRecord] = (), alerts: Collection[Alert] | None = None
 ) -> tuple[Banner, ...]:
-    """Return the banners that a client shows, the most urgent first.
-
-    Parameters
-    ----------
-    records : the events that it has heard.
-    unled_since, silent_since : [s] team time at which the leader, or any robot, was last heard, if
-        that is too long ago.
-    """
-    onsets, missing = newest_onsets(records), missing_voters(alerts)
+    """Return the banners that a client shows, the most urgent first. `alerts` replace the
+    state's."""
+    alerts = state.active_alerts() if alerts is None else alerts
+    missing = missing_voters(alerts)
     return (
-        *_stop(heard, controls, onsets, missing),
-        *_fall(heard, controls, onsets, places),
-        *_evacuation(controls, onsets),
-        *_contact(heard, controls, alerts, unled_since, silent_since),
-        *_pause(heard.team, controls, onsets, missing),
+        *_stop(state, missing, places),
+        *_fall(state, places),
+        *_evacuation(state),
+        *_contact(state, alerts),
+        *_pause(state, missing),
     )
 
 
 def _stop(
-    heard: Reports, controls: Controls, onsets: Onsets, missing: list[RobotId]
+    state: TeamState, missing: list[RobotId], places: Sequence[PlaceRecord]
 ) -> Iterator[Banner]:
-    reasons = _unfit_reasons(heard)
-    stopped = {name for name, why in reasons.items() if _is_stopped(name, why, onsets)}
+    controls, reasons = state.controls, _unfit_reasons(state)
+    reported = {x for x, why in reasons.items() if why == STOPPED or state.reports_stop(x)}
     vehicles = {one.name: one for one in controls.vehicles if one.is_commanded}
     # Only a leader lists the members. Without one, the robots say whom they miss.
-    members = sorted({*reasons, *vehicles, *(missing if heard.team is None else ())})
-    told = [onsets[_STOP, name] for name in sorted(stopped) if (_STOP, name) in onsets]
-    ids = {one.data.get('request_id', '') for one in told}
+    members = {*reasons, *vehicles, *(missing if state.team is None else ())}
+    heard = {name for name, one in state.current_members.items() if one.is_alive}
+    heard |= {name for name, one in vehicles.items() if one.is_heard and state.ledger.is_current}
+    heard |= state.current_robots.keys()
+    if controls.on_floor is not None:  # A body that was carried away needs no stop.
+        members &= {*controls.on_floor, *heard}
+    reported &= members
+    told = [state.onsets[STOP, name] for name in sorted(reported) if (STOP, name) in state.onsets]
+    ids = {one.data.get('request_id', '') for one in told if one.subject in heard}
     uncommitted = ids - {one.request_id for one in controls.stops}
     stops = [*controls.stops, *(OpenStop(x, (), True) for x in uncommitted if x.endswith(FOR_ALL))]
-    held = [(stop, _held_by(stop, members, onsets)) for stop in stops]
-    wanted = stopped.union(*(names for _, names in held))
+    held = [(stop, _held_by(stop, members, state)) for stop in stops]
+    # The ledger is newer than the last report of a silent robot.
+    wanted = (reported & heard if state.ledger.is_current else reported).union(
+        *(names for _, names in held)
+    )
     if not wanted:
         return
-    stopped |= {name for name, one in vehicles.items() if one.is_stopped}
-    unconfirmed = sorted(wanted - stopped)
+    reported |= {name for name, one in vehicles.items() if one.is_stopped}
+    unconfirmed = wanted - (reported & heard)
     is_committed = all(any(stop.holds(name) for stop in controls.stops) for name in wanted)
-    is_for_all = heard.team is not None or any(one.is_for_all for one in stops)
-    whom = 'all robots' if is_for_all and wanted >= {*members} else _named(wanted)
+    is_for_all = state.team is not None or any(one.is_for_all for one in stops)
+    whom = 'all robots' if is_for_all and wanted >= members else _named(wanted)
     ids |= {stop.request_id for stop, names in held if names}
+    texts = [
+        *_unconfirmed_texts(state, unconfirmed, heard, reported, places),
+        _commit_text(is_committed, state.ledger.is_current),
+    ]
+    way_back = 'See that nobody is near the robots, then let them go on.'
+    if (unconfirmed - heard) and state.is_led:
+        way_back += ' Carry away a robot that is off, and clear its floor.'
     yield Banner(
         kind='stop',
         title='STOP NOT CONFIRMED' if unconfirmed else 'STOPPED',
         headline=f'Emergency stop of {whom}.',
-        text=_stop_text(unconfirmed, is_committed, knows_members=heard.team is not None),
-        way_back='See that nobody is near the robots, then let them go on.',
+        text=' '.join(texts),
+        way_back=way_back,
         by=', '.join(sorted({person_of(one) for one in ids if '/' in one})),
         since=min((one.at for one in told), default=None),
         robots=tuple(sorted(wanted)),
         is_committed=is_committed,
-        unconfirmed=tuple(unconfirmed),
+        unconfirmed=tuple(sorted(unconfirmed)),
+        as_of=None if wanted & heard else _as_of(state),
     )
 
 
-def _unfit_reasons(heard: Reports) -> dict[RobotId, str]:
-    """Of every robot with a body: by its own report, or else by its leader's."""
-    rows = {one.robot: one for one in heard.team.robots if one.robot} if heard.team else {}
-    reports = {name: heard.robots.get(name) or rows[name] for name in rows or heard.robots}
+def _unfit_reasons(state: TeamState) -> dict[RobotId, str]:
+    """Of every robot with a body: by its own report, unless only its leader's is current."""
+    rows = {one.robot: one for one in state.team.robots if one.robot} if state.team else {}
+    newer = {k: x for k, x in state.current_members.items() if x.is_alive and not state.hears(k)}
+    reports = {x: newer.get(x) or state.robots.get(x) or rows[x] for x in rows or state.robots}
     return {name: one.unfit_reason for name, one in reports.items() if not one.is_witness}
 
 
-def _is_stopped(robot: RobotId, unfit_reason: str, onsets: Onsets) -> bool:
-    """A robot reports one reason only, so a fault can hide its stop."""
-    is_told = _time_of(onsets, _STOP, robot) > _time_of(onsets, _RELEASE, robot)
-    return unfit_reason == STOPPED or (bool(unfit_reason) and is_told)
-
-
-def _held_by(stop: OpenStop, members: Iterable[RobotId], onsets: Onsets) -> set[RobotId]:
+def _held_by(stop: OpenStop, members: Iterable[RobotId], state: TeamState) -> set[RobotId]:
     """Without a leader, the ledger still lists robots that have been released."""
-    stops = (one for (kind, _), one in onsets.items() if kind == _STOP)
+    stops = (one for (kind, _), one in state.onsets.items() if kind == STOP)
     times = (one.at for one in stops if one.data.get('request_id') == stop.request_id)
     began = min(times, default=math.inf)
-    return {one for one in members if stop.holds(one) and _time_of(onsets, _RELEASE, one) <= began}
+    released = {x for (kind, x), one in state.onsets.items() if kind == RELEASE and one.at > began}
+    return {one for one in members if stop.holds(one) and one not in released}
 
 
-def _stop_text(unconfirmed: list[RobotId], is_committed: bool, knows_members: bool) -> str:
-    commit = (
-        'The stop is committed.'
-        if is_committed
-        else 'The stop is not committed: an absent robot may work until a teammate tells it.'
-    )
+def _unconfirmed_texts(
+    state: TeamState,
+    unconfirmed: set[RobotId],
+    heard: set[RobotId],
+    reported: set[RobotId],
+    places: Sequence[PlaceRecord],
+) -> Iterator[str]:
     if not unconfirmed:
-        others = '' if knows_members else ' that is heard; others may still move'
-        return f'Confirmed by each robot{others}. {commit}'
-    names = ', '.join(unconfirmed)
-    return f"NOT CONFIRMED by {names}, which may still move: use the robot's own stop. {commit}"
+        others = '' if state.team is not None else ' that is heard; others may still move'
+        yield f'Confirmed by each robot{others}.'
+    if names := unconfirmed & heard:
+        yield f"NOT CONFIRMED by {_named(names)}, which may still move: use the robot's own stop."
+    if names := (unconfirmed - heard) & reported:
+        yield f'Not heard now: {_named(names)}, last reported as stopped.'
+    if names := unconfirmed - heard - reported:
+        poses = [state.robots[x].pose for x in sorted(names) if x in state.robots]
+        where = f', last {place_of(poses[0], places)}' if len(poses) == len(names) == 1 else ''
+        yield (
+            f"NOT CONFIRMED by {_named(names)}: not heard{where}. Go there, and use the robot's "
+            'own stop if it moves.'
+        )
 
 
-def _fall(
-    heard: Reports, controls: Controls, onsets: Onsets, places: Sequence[PlaceRecord]
-) -> Iterator[Banner]:
-    reasons = _unfit_reasons(heard)
+def _commit_text(is_committed: bool, is_current: bool) -> str:
+    if is_committed:
+        return 'The stop is committed: an absent robot stops before it may work again.'
+    state = 'is not committed' if is_current else 'is not known to be committed'
+    return f'The stop {state}: an absent robot may work until a teammate tells it.'
+
+
+def _fall(state: TeamState, places: Sequence[PlaceRecord]) -> Iterator[Banner]:
+    reasons, recorded = _unfit_reasons(state), state.controls.fallen
     falls = {
         name: one.at
-        for (kind, name), one in onsets.items()
+        for (kind, name), one in state.onsets.items()
         if kind == 'robot_unfit' and _tells_of_fall(one.detail)
     }
     # A stopped robot reports the stop, and not its fall.
-    known = falls if controls.fallen is None else controls.fallen
+    known = falls if recorded is None else recorded
     told = {x for x, why in reasons.items() if _tells_of_fall(why) or (why and x in known)}
-    fallen = sorted(told.union(controls.fallen or ()))
+    if recorded is not None and state.ledger.is_current:
+        fallen = sorted({*filter(state.hears, told), *recorded})
+    else:
+        is_up = {name for name, view in state.current_robots.items() if view.is_fit}
+        fallen = sorted(told.union(recorded or ()) - is_up)
     if not fallen:
         return
-    poses = {name: heard.robots[name].pose for name in fallen if name in heard.robots}
+    poses = {name: state.robots[name].pose for name in fallen if name in state.robots}
     where = [f'{name} lies {place_of(pose, places)}.' for name, pose in poses.items()]
     yield Banner(
         kind='fall',
@@ -198,6 +196,7 @@ def _fall(
         way_back='Go there and keep people away. Then help it up, or have it get up.',
         since=min((falls[name] for name in fallen if name in falls), default=None),
         robots=tuple(fallen),
+        as_of=None if all(map(state.hears, fallen)) else _as_of(state),
     )
 
 
@@ -205,59 +204,64 @@ def _tells_of_fall(unfit_reason: str) -> bool:
     return unfit_reason in (FALLEN, f'it has {FALLEN}')
 
 
-def _evacuation(controls: Controls, onsets: Onsets) -> Iterator[Banner]:
-    if controls.is_evacuating:
-        by, since = _origin(onsets, 'evacuation_started', [''])
+def _evacuation(state: TeamState) -> Iterator[Banner]:
+    if state.controls.is_evacuating:
+        by, since = _origin(state, 'evacuation_started', [''])
+        unled = 'A robot that hears no leader stays where it is.'
         yield Banner(
             kind='evacuation',
             title='EVACUATION',
             headline='The site is being evacuated.',
-            text='Robots go to the marked places.',
+            text='Robots go to the marked places.' if state.is_led else unled,
             way_back='When the site is safe, end the evacuation.',
             by=by,
             since=since,
+            as_of=_as_of(state),
         )
 
 
-def _contact(
-    heard: Reports,
-    controls: Controls,
-    alerts: Collection[Alert],
-    unled_since: float | None,
-    silent_since: float | None,
-) -> Iterator[Banner]:
-    team = heard.team
+def _contact(state: TeamState, alerts: Collection[Alert]) -> Iterator[Banner]:
+    team, controls, sight = state.team, state.controls, state.sight
     if controls.is_shut_down and not controls.is_evacuating:
         return
-    if silent_since is not None:
+    told = [one.since for one in alerts if one.code == NO_LEADER]
+    # A new connection needs a moment to hear the leader.
+    began_at = min(state.opened_at, state.team_heard_at) if team else state.opened_at
+    is_settled = bool(told) or state.clock() - began_at > CURRENT_S
+    if sight == 'silent':
+        silent_s = state.clock() - state.last_heard_at
         yield Banner(
             kind='silence',
             title='NO CONTACT',
             headline='The team is silent.',
             text='This is the last that was heard of it. A stop from here may not reach it.',
             way_back="Check that the robots are on, and the network of this page's server.",
-            since=silent_since if team is not None else None,
+            since=round(state.now - silent_s, 1) if team is not None else None,
         )
-    elif unled_since is not None or (not team.has_quorum if team else heard.robots):
-        # A client learns the team's time from a leader.
-        told = (one.since for one in alerts if one.code == NO_LEADER)
+    elif sight == 'leaderless' and is_settled:
         missing = missing_voters(alerts)
         if not missing and team is not None:
-            missing = [one.robot for one in team.robots if one.robot and not one.is_alive]
+            missing = [
+                one.robot for one in team.robots if one.robot and not state.hears(one.robot)
+            ]
+        known = 'are as last heard' if team is not None else 'are not known'
         yield Banner(
             kind='majority',
             title='NO MAJORITY',
             headline='No leader with a majority is heard.',
-            text='Robots end what they may, and hold. A stop still works.',
+            text=(
+                f'Tasks, pauses and evacuations {known}. Robots without a leader end what they '
+                'may, hold, and do not evacuate. A stop still works.'
+            ),
             way_back=f'Switch on or reconnect {_named(missing) or "the missing robots"}.',
-            since=unled_since if team is not None else min(told, default=None),
+            since=round(state.team_stamp, 1) if team is not None else min(told, default=None),
             robots=tuple(missing),
         )
 
 
-def _pause(
-    team: TeamView | None, controls: Controls, onsets: Onsets, missing: list[RobotId]
-) -> Iterator[Banner]:
+def _pause(state: TeamState, missing: list[RobotId]) -> Iterator[Banner]:
+    team, controls = state.team, state.controls
+    paused: tuple[RobotId, ...] = ()
     if controls.is_evacuating:
         return
     if controls.is_shut_down:
@@ -269,10 +273,14 @@ def _pause(
         title, headline, way_back = 'Paused', 'The team is paused.', 'Resume it to go on.'
         is_holding = team.pause is Pause.HOLDING
         text = 'Robots stand still.' if is_holding else 'Robots begin nothing new.'
+    elif paused := controls.paused:
+        title = f'Paused: {_named(paused)}'
+        headline = f'{_named(paused)} {"is" if len(paused) == 1 else "are"} paused.'
+        text = 'A paused robot stands, and keeps its tasks.'
+        way_back = 'Select the robot to resume it.'
     else:
-        yield from _paused_robots(controls.paused, onsets)
         return
-    by, since = _origin(onsets, 'team_paused', [''])
+    by, since = _origin(state, 'robot_paused' if paused else 'team_paused', paused or [''])
     yield Banner(
         kind='pause',
         title=title,
@@ -281,33 +289,21 @@ def _pause(
         way_back=way_back,
         by=by,
         since=since,
+        robots=paused,
+        as_of=_as_of(state),
     )
 
 
-def _paused_robots(paused: tuple[RobotId, ...], onsets: Onsets) -> Iterator[Banner]:
-    if paused:
-        by, since = _origin(onsets, 'robot_paused', paused)
-        yield Banner(
-            kind='pause',
-            title=f'Paused: {_named(paused)}',
-            headline=f'{_named(paused)} {"is" if len(paused) == 1 else "are"} paused.',
-            text='A paused robot stands, and keeps its tasks.',
-            way_back='Select the robot to resume it.',
-            by=by,
-            since=since,
-            robots=paused,
-        )
+def _as_of(state: TeamState) -> float | None:
+    """When the leader was last heard, if it is not now."""
+    return round(state.team_stamp, 1) if state.leader.state == 'stale' else None
 
 
-def _origin(onsets: Onsets, kind: str, subjects: Iterable[RobotId]) -> tuple[str, float | None]:
+def _origin(state: TeamState, kind: str, subjects: Iterable[RobotId]) -> tuple[str, float | None]:
     """Who ordered something, and when."""
-    told = [onsets[kind, one] for one in subjects if (kind, one) in onsets]
+    told = [state.onsets[kind, one] for one in subjects if (kind, one) in state.onsets]
     people = {str(one.data['by']).rpartition('/')[2] for one in told if one.data.get('by')}
     return ', '.join(sorted(people)), min((one.at for one in told), default=None)
-
-
-def _time_of(onsets: Onsets, kind: str, robot: RobotId) -> float:
-    return onsets[kind, robot].at if (kind, robot) in onsets else -math.inf
 
 
 def _named(robots: Collection[RobotId]) -> str:

@@ -11,11 +11,13 @@ from muster.core.coordinator.base.views import RobotSummary, RobotView
 
 
 def condition(summary: RobotSummary | None, view: RobotView | None) -> tuple[str, str]:
-    """What an operator has to know first of a robot, and why it is so.
+    """What an operator has to know first of a robot, and why, by the reports that are current.
 
-    One of `lost` (its leader does not hear it), `unfit` (takes no work), `holding` (may do no
-    exclusive work), `limited` (not at its best) and `well`.
+    One of `lost` (its leader does not hear it, or nobody does), `unfit` (takes no work), `holding`
+    (may do no exclusive work), `limited` (not at its best) and `well`.
     """
+    if summary is None and view is None:
+        return 'lost', 'it is not heard'
     if summary is not None and not summary.is_alive:
         return 'lost', 'its leader does not hear it'
     if any(one is not None and one.is_witness for one in (summary, view)):

@@ -12,6 +12,7 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
+from muster.client.team_state import TeamState
 from muster.core.coordinator.base.views import ResourceView, RobotSummary, RobotView, TeamView
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
@@ -62,7 +63,7 @@ TOLD_BY_LEADER = {
 def team_line(team: TeamView | None) -> Text:
     """Team, leader and the count of tasks by state, in one line."""
     if team is None:
-        return Text('no leader has been heard yet', style='yellow')
+        return Text('no leader is heard', style='yellow')
     line = Text.assemble(('team ', 'dim'), (team.team, 'bold'), ('   leader ', 'dim'))
     line.append(team.leader or 'none', style='bold green' if team.leader else 'bold red')
     line.append(f'   term {team.term}   log {team.commit_index}   ', style='dim')
@@ -77,11 +78,7 @@ def team_line(team: TeamView | None) -> Text:
     return line
 
 
-def robots_table(
-    team: TeamView | None,
-    robots: Mapping[RobotId, RobotView],
-    tasks: Iterable[Task] = (),
-) -> Table:
+def robots_table(state: TeamState) -> Table:
     """Each robot by its own word, and by its leader's where the robot is silent."""
     table = Table(box=box.SIMPLE_HEAD, pad_edge=False, expand=False)
     for heading in (
@@ -97,10 +94,14 @@ def robots_table(
     ):
         is_number = heading in ('authority', 'battery')
         table.add_column(heading, justify='right' if is_number else 'left')
-    specs = {task.id: task.spec for task in tasks}
-    summaries = {one.robot: one for one in team.robots} if team else {}
-    for name in sorted({*summaries, *robots}):
-        table.add_row(*_robot_row(name, team, summaries.get(name), robots.get(name), specs))
+    specs, team = {task.id: task.spec for task in state.tasks}, state.team
+    summaries, robots = state.current_members, state.current_robots
+    for name in sorted({*(one.robot for one in (team.robots if team else ())), *state.robots}):
+        table.add_row(
+            *_robot_row(
+                name, team if state.is_led else None, summaries.get(name), robots.get(name), specs
+            )
+        )
     return table
 
 
@@ -245,6 +246,8 @@ def _robot_row(
     view: RobotView | None,
     specs: Mapping[str, TaskSpec],
 ) -> list[Text]:
+    if summary is None and view is None:
+        return [Text(name, style='bold red'), Text(), Text(), Text(), Text('not heard')]
     if summary is not None and not summary.is_alive:
         silent = Text(f'silent for {summary.silent_s:.0f} s')
         authority = Text() if view is None else _authority(view.lease_remaining_s)
@@ -255,8 +258,7 @@ def _robot_row(
     if any(one is not None and one.is_witness for one in (summary, view)):
         return [Text(name, style='bold'), role, Text(), Text(), Text('witness', style='dim')]
     if view is None:
-        if summary is None:
-            return [Text(name), role]
+        assert summary is not None
         return [
             Text(name, style='bold'),
             role,

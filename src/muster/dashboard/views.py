@@ -9,7 +9,7 @@ from __future__ import annotations
 import sys
 import time
 from collections import deque
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from types import TracebackType
 from typing import Protocol
@@ -21,9 +21,10 @@ from rich.rule import Rule
 from rich.table import Table
 from rich.text import Text
 
-from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.client.team_state import TeamState
 from muster.core.ledger.task import Task
-from muster.core.types import RobotId, Severity
+from muster.core.types import Severity
+from muster.dashboard.banners import banners_of
 from muster.dashboard.console import PlainConsole
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.tables import event_line, robots_table, tasks_table, team_line
@@ -65,25 +66,12 @@ FRAME_LINES = 13
 """Title, team, progress, headings, rules, spaces and footer."""
 
 
-class Shown(Protocol):
-    """What a view needs to know of the team."""
-
-    @property
-    def team(self) -> TeamView | None: ...
-
-    @property
-    def robots(self) -> Mapping[RobotId, RobotView]: ...
-
-    @property
-    def tasks(self) -> Sequence[Task]: ...
-
-
 @dataclass
 class Board:
     """All that a view shows."""
 
     title: str
-    observer: Shown
+    observer: TeamState
     started_at: float = 0.0
     """[s] node clock from which times are counted."""
     now: float = 0.0
@@ -156,15 +144,17 @@ class LiveView:
         board = self._board
         observer = board.observer
         tasks = observer.tasks
-        height = self._console.height - FRAME_LINES - len(observer.robots)
+        banners = banner_lines(observer)
+        height = self._console.height - FRAME_LINES - len(observer.robots) - len(banners)
         most_tasks = height - MOST_EVENTS if self._is_full_screen else SHOWN_TASKS
         room = max(height - FEWEST_EVENTS, 1)
         shown = _most_telling(tasks, min(max(most_tasks, SHOWN_TASKS), room))
         parts: list[RenderableType] = [
             Rule(board.title, align='left', style='dim'),
-            team_line(observer.team),
+            *banners,
+            team_line(observer.team if observer.is_led else None),
             progress_of(board),
-            robots_table(observer.team, observer.robots, tasks),
+            robots_table(observer),
             tasks_table(shown, board.now, with_reason=self._console.width >= 130, is_cut=True),
         ]
         lines = max(height - len(shown), FEWEST_EVENTS)
@@ -177,6 +167,19 @@ class LiveView:
         if board.footer:
             parts.append(Text(board.footer, style='dim'))
         return Group(*parts)
+
+
+def banner_lines(state: TeamState) -> list[Text]:
+    """The states that nobody may miss, each on one line."""
+    return [
+        Text(
+            f'{one.headline} {"(As last heard.) " * (one.as_of is not None)}{one.text}',
+            style='bold yellow',
+            no_wrap=True,
+            overflow='ellipsis',
+        )
+        for one in banners_of(state)
+    ]
 
 
 def progress_of(board: Board) -> Table:

@@ -92,24 +92,25 @@ class Network:
 
     def is_cut(self, sender: RobotId, recipient: RobotId) -> bool:
         """Whether messages that way are lost now."""
+        if how := self.cut_by(sender, recipient):
+            self._bites[f'messages {how}'] += 1
+        return bool(how)
+
+    def cut_by(self, sender: RobotId, recipient: RobotId) -> str:
+        """How a message that way would be lost now; empty if it would not."""
         if sender in self.offline or recipient in self.offline:
-            self._bites['messages lost without radio'] += 1
-            return True
+            return 'lost without radio'
         for partition in self.partitions:
             if _is_parted(partition, sender, recipient):
                 kind = 'one way' if partition.is_one_way else 'by a partition'
-                kind = 'around a bridge' if partition.bridges else kind
-                self._bites[f'messages cut {kind}'] += 1
-                return True
+                return f'cut {"around a bridge" if partition.bridges else kind}'
         for link in self.deaf_links:
             if (link.sender, link.listener) == (sender, recipient):
-                self._bites['messages cut on a deaf link'] += 1
-                return True
+                return 'cut on a deaf link'
         for is_apart in self.out_of_reach:
             if is_apart(sender, recipient):
-                self._bites['messages out of radio reach'] += 1
-                return True
-        return False
+                return 'out of radio reach'
+        return ''
 
 
 def _is_parted(partition: Partition, sender: RobotId, recipient: RobotId) -> bool:

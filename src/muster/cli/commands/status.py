@@ -18,9 +18,7 @@ from muster.client.exits import NoTeamError
 if TYPE_CHECKING:
     from rich.text import Text
 
-    from muster.cli.client.polled_team import PolledTeam
-    from muster.client.ros.observer import TeamObserver
-    from muster.client.transport import Status
+    from muster.client.team_state import TeamState
     from muster.core.coordinator.base.views import Controls
     from muster.core.types import RobotId
     from muster.dashboard.talk_table import Rates
@@ -50,24 +48,22 @@ def status(is_about_talk: bool, as_json: bool) -> None:
     current task and role in consensus. Vehicles have a table of their own.
     """
     from muster.cli.terminal.listing import team_fields
-    from muster.client.jobs.alerts import active_alerts
     from muster.dashboard.alert_lines import alert_lines
     from muster.dashboard.consensus_table import consensus_table
     from muster.dashboard.tables import robots_table, team_line, vehicles_tables
     from muster.dashboard.talk_table import talk_tables
 
-    observer: TeamObserver | PolledTeam
+    observer: TeamState
     if uses_ros():
         observer, rates = _listen(is_about_talk, as_json)
-        alerts = active_alerts(observer)
     else:
         from muster.cli.client.polled_team import PolledTeam
 
         with connect() as client:
             observer = PolledTeam(client)
             rates = _rates(observer, observer.follow) if is_about_talk else {}
-        alerts = observer.controls.alerts
-    team, robots, controls = observer.team, dict(observer.robots), observer.controls
+    alerts = observer.active_alerts()
+    team, robots, controls = observer.team, observer.current_robots, observer.controls
     assert team is not None
     if is_about_talk:
         if as_json:
@@ -75,21 +71,20 @@ def status(is_about_talk: bool, as_json: bool) -> None:
         else:
             print_rich(*talk_tables(rates))
     elif as_json:
-        print_json(team_fields(team, robots, alerts, controls.vehicles))
+        print_json(team_fields(observer))
     else:
         print_rich(
             team_line(team),
             *_control_lines(controls),
             *alert_lines(alerts),
-            robots_table(team, robots, observer.tasks),
+            robots_table(observer),
             *vehicles_tables(controls.vehicles),
             consensus_table(robots[name] for name in sorted(robots)),
         )
 
 
-def _listen(is_about_talk: bool, as_json: bool) -> tuple[TeamObserver, dict[RobotId, Rates]]:
+def _listen(is_about_talk: bool, as_json: bool) -> tuple[TeamState, dict[RobotId, Rates]]:
     """Over ROS, alerts are shown even without a leader, and a second team is noticed."""
-    from muster.client.jobs.alerts import active_alerts
     from muster.client.ros.team_link import TeamLink, team_environment
     from muster.dashboard.alert_lines import alert_lines
 
@@ -99,7 +94,7 @@ def _listen(is_about_talk: bool, as_json: bool) -> tuple[TeamObserver, dict[Robo
             link.find_team()
         except NoTeamError:
             if not as_json:
-                print_rich(*alert_lines(active_alerts(observer)))
+                print_rich(*alert_lines(observer.active_alerts()))
             raise
         # Their own words come at 2 Hz; those of a robot that is gone never come.
         link.session.spin_until(lambda: link.has_heard_all, link.statuses_due_s)
@@ -109,7 +104,7 @@ def _listen(is_about_talk: bool, as_json: bool) -> tuple[TeamObserver, dict[Robo
         return observer, _rates(observer, link.session.spin) if is_about_talk else {}
 
 
-def _control_lines(controls: Controls | Status) -> list[Text]:
+def _control_lines(controls: Controls) -> list[Text]:
     """What operators have set beyond a pause, and who waits for one of them."""
     from rich.text import Text
 
@@ -123,9 +118,7 @@ def _control_lines(controls: Controls | Status) -> list[Text]:
     return [Text(line, style='bold yellow') for line in lines]
 
 
-def _rates(
-    observer: TeamObserver | PolledTeam, wait: Callable[[float], object]
-) -> dict[RobotId, Rates]:
+def _rates(observer: TeamState, wait: Callable[[float], object]) -> dict[RobotId, Rates]:
     """What each robot that says something sends per second."""
     from muster.dashboard.talk_table import Sample, rates_between
 

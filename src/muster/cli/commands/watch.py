@@ -15,7 +15,7 @@ from muster.cli.terminal.output import echo, json_option, print_json
 from muster.client.errors import NoTeamError
 
 if TYPE_CHECKING:
-    from muster.dashboard.views import Shown
+    from muster.client.team_state import TeamState
     from muster.invariants.record import Record
 
 POLL_S = 0.5
@@ -44,12 +44,12 @@ def watch(as_json: bool) -> None:
                     echo(f'muster: the view is out of date: {error}', err=True)
                     return []
 
-            _show(team.team.team, team, lambda: team.now, poll, as_json)
+            _show(team, poll, as_json)
         return
     from muster.client.ros.team_link import TeamLink, team_environment
 
     with TeamLink(team_environment()) as link:
-        name = link.find_team().team
+        link.find_team()
         heard: list[Record] = []
         link.observer.hear_records(heard.append)
 
@@ -58,20 +58,15 @@ def watch(as_json: bool) -> None:
             news, heard[:] = heard[:], []
             return news
 
-        _show(name, link.observer, lambda: link.now, spin, as_json)
+        _show(link.observer, spin, as_json)
 
 
-def _show(
-    name: str,
-    team: Shown,
-    now: Callable[[], float],
-    wait: Callable[[], list[Record]],
-    as_json: bool,
-) -> None:
+def _show(team: TeamState, wait: Callable[[], list[Record]], as_json: bool) -> None:
     from muster.cli.terminal.keyboard import Keyboard
     from muster.dashboard.views import Board, view_of
 
-    board = Board(f'team {name}', team, now(), footer='q ends the view, not the team')
+    assert team.team is not None
+    board = Board(f'team {team.team.team}', team, team.now, footer='q ends the view, not the team')
     while as_json:  # until Ctrl-C
         for record in filter(board.retelling.is_first, wait()):
             print_json(record)
@@ -79,5 +74,5 @@ def _show(
         while keyboard.pressed() != 'q':
             for record in wait():
                 view.hear(record)
-            board.now = now()
+            board.now = team.now
             view.refresh()

@@ -5,17 +5,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import Any
 
 import msgspec
 
-from muster.client.transport import Alert
-from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.client.team_state import TeamState
+from muster.core.coordinator.base.views import RobotView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.task import Task
 from muster.core.services.rollout.status import RolloutSummary
-from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.types import RobotId, Stop
 
 UNTOLD = ('rank', 'group', 'ready', 'ended', 'failed_by', 'avoid', 'failed_on', 'account')
@@ -42,20 +40,17 @@ def explanation_fields(
     }
 
 
-def team_fields(
-    team: TeamView,
-    robots: dict[str, RobotView],
-    alerts: Iterable[Alert],
-    vehicles: Iterable[VehicleView] = (),
-) -> dict[str, Any]:
-    """The team as its leader sees it, each robot completed by its own word; what was not measured
-    is null."""
-    fields: dict[str, Any] = msgspec.to_builtins(team)
-    fields['alerts'] = msgspec.to_builtins(list(alerts))
-    fields['vehicles'] = [all_fields(one) for one in vehicles]
+def team_fields(state: TeamState) -> dict[str, Any]:
+    """The team as its leader sees it, each robot completed by its own last word and the freshness
+    of that; what was not measured is null."""
+    fields: dict[str, Any] = msgspec.to_builtins(state.team)
+    fields['alerts'] = msgspec.to_builtins(list(state.active_alerts()))
+    fields['vehicles'] = [all_fields(one) for one in state.controls.vehicles]
+    fields['freshness'] = msgspec.to_builtins(state.leader)
     for robot in fields['robots']:
-        own = robots.get(robot['robot'])
+        own = state.robots.get(robot['robot'])
         robot['own'] = _robot_fields(own) if own is not None else None
+        robot['freshness'] = msgspec.to_builtins(state.report(robot['robot']))
     return fields
 
 

@@ -12,16 +12,14 @@ import abc
 import time
 from collections.abc import Callable, Generator
 from concurrent.futures import Future
-from typing import Any, Protocol, TypeAlias, TypeVar
+from typing import Any, TypeAlias, TypeVar
 
-from muster.core.alerts import OpenAlert
-from muster.core.coordinator.base.views import Controls, RobotView, TeamView
+from muster.client.team_state import TeamState
+from muster.core.coordinator.base.views import Controls, TeamView
 from muster.core.coordinator.status.expected_ends import ExpectedEnds
 from muster.core.ledger.task import Task
 from muster.core.model_versions import ModelFile
-from muster.core.remedies import Remedy
 from muster.core.types import RobotId
-from muster.invariants.record import Record
 from muster.runtime.site_listing import SiteListing
 from muster.runtime.storage.archive import Found, Query
 
@@ -47,35 +45,10 @@ def until(
     return True
 
 
-class Observer(Protocol):
-    """What a team last said of itself; see `TeamObserver`."""
-
-    team: TeamView | None
-    team_stamp: float
-    team_heard_at: float
-    subscribed_at: float
-    tasks: tuple[Task, ...]
-    robots: dict[RobotId, RobotView]
-    alerts: dict[tuple[RobotId, str], Record]
-    controls: Controls
-
-    @property
-    def tasks_are_current(self) -> bool: ...
-
-    @property
-    def heard(self) -> list[RobotId]: ...
-
-    def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]: ...
-
-    def by_subject(self, robot: RobotId, code: str) -> tuple[OpenAlert, ...]: ...
-
-    def hear_records(self, listener: Callable[[Record], None]) -> None: ...
-
-
 class Link(abc.ABC):
     """What jobs need of a team. Its times are on the steady clock `monotonic`."""
 
-    observer: Observer
+    observer: TeamState
 
     def __init__(self, monotonic: Callable[[], float]) -> None:
         self.monotonic = monotonic
@@ -100,17 +73,7 @@ class Link(abc.ABC):
     @property
     def now(self) -> float:
         """[s] the team's node clock, told by its leader and counted on from there."""
-        return self.observer.team_stamp + self.silence
-
-    @property
-    def silence(self) -> float:
-        """[s] since the leader was last heard."""
-        return self.monotonic() - self.observer.team_heard_at
-
-    @property
-    def is_led(self) -> bool:
-        """A leader has been heard lately."""
-        return self.observer.team is not None and self.silence < FIND_S
+        return self.observer.now
 
     @property
     def commit_index(self) -> int:

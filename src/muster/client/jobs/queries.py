@@ -14,8 +14,7 @@ from muster.client.errors import (
     NoTeamError,
     NotFoundError,
 )
-from muster.client.incidents import Incident
-from muster.client.jobs.alerts import active_alerts, active_incidents
+from muster.client.incidents import Incident, incidents_of
 from muster.client.jobs.archive_reader import (
     has_left_ledger,
     read_actions,
@@ -50,7 +49,7 @@ def status(link: Link) -> Job[Status]:
         now=link.now,
         team=observer.team,
         robots=dict(observer.robots),
-        alerts=active_alerts(observer),
+        alerts=observer.active_alerts(),
         is_evacuating=told.is_evacuating,
         paused=told.paused,
         is_shut_down=told.is_shut_down,
@@ -58,19 +57,21 @@ def status(link: Link) -> Job[Status]:
         closed_lanes=tuple(Closure(*lane) for lane in told.closed_lanes),
         vehicles=told.vehicles,
         stations=told.stations,
+        ledger=observer.ledger,
+        reports={name: observer.report(name) for name in observer.robots},
     )
 
 
 def alerts(link: Link, waits: bool) -> Job[tuple[Alert, ...]]:
     """The active alerts. Without a leader, the robots' own tell why there is none."""
-    known = active_alerts(link.observer)
-    unled_s = min(link.silence, link.monotonic() - link.observer.subscribed_at)
+    known = link.observer.active_alerts()
+    unled_s = min(link.observer.silence, link.monotonic() - link.observer.subscribed_at)
     if not waits or (unled_s > FIND_S and whom_to_switch_on(known)):
         return known
     try:
         return (yield from status(link)).alerts
     except NoTeamError:
-        if link.observer.heard and (known := active_alerts(link.observer)):
+        if link.observer.heard and (known := link.observer.active_alerts()):
             return known
         raise
 
@@ -78,11 +79,11 @@ def alerts(link: Link, waits: bool) -> Job[tuple[Alert, ...]]:
 def incidents(link: Link) -> Job[tuple[Incident, ...]]:
     """The incidents. Without a leader the site is not known, so places are coordinates."""
     yield from alerts(link, True)
-    found = active_incidents(link.observer, (), link.is_led)
-    if found and link.is_led:
+    found = incidents_of(link.observer)
+    if found and link.observer.is_led:
         with contextlib.suppress(NoTeamError):
             places = (yield from link.site()).places
-            return active_incidents(link.observer, places, link.is_led)
+            return incidents_of(link.observer, places)
     return found
 
 

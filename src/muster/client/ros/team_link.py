@@ -25,7 +25,6 @@ from muster.client.errors import (
     OutcomeUnknownError,
     RefusedError,
 )
-from muster.client.jobs.alerts import active_alerts
 from muster.client.jobs.link import (
     FIND_S as FIND_S,
 )
@@ -153,7 +152,7 @@ class TeamLink(Link):
     def found(self) -> Job[TeamView]:
         """The team, once a leader has been heard lately; or NoTeamError."""
         is_led = yield from until(
-            lambda: self.observer.is_current and self.silence < FIND_S, FIND_S
+            lambda: self.observer.is_current and self.observer.silence < FIND_S, FIND_S
         )
         return self._team(is_led, FIND_S)
 
@@ -167,7 +166,7 @@ class TeamLink(Link):
                 else f'no robot was heard within {timeout:g} s; is the team running, and in this '
                 'domain?'
             )
-            heard += whom_to_switch_on(active_alerts(observer))
+            heard += whom_to_switch_on(observer.active_alerts())
             others = '  '.join(f'MUSTER_NAMESPACE={one}' for one in sorted(self.other_teams))
             hint = f'. There are others; choose one:\n  {others}' if others else ''
             raise NoTeamError(

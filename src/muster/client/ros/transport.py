@@ -4,8 +4,9 @@
 """The client's connection over ROS.
 
 One thread owns the node. Coroutines hand it jobs, which are generators that yield while they wait,
-so any number are under way at once and none blocks the others. If the team falls silent, the node
-is made anew: a team that starts again from nothing has lower terms, and may be in another domain.
+so any number are under way at once and none blocks the others. If the whole team falls silent,
+the node is made anew: a team that starts again from nothing has lower terms, and may be in another
+domain. What was known of the team stays, as stale.
 """
 
 from __future__ import annotations
@@ -31,6 +32,7 @@ from muster.client.ros.live_runs import team_environment
 from muster.client.ros.request_window import Batch, RequestWindow
 from muster.client.ros.survey import survey
 from muster.client.ros.team_link import Job, TeamLink
+from muster.client.team_state import TeamState
 from muster.client.transport import (
     CameraPicture,
     DriveCommand,
@@ -88,6 +90,8 @@ class RosTransport(JobTransport[TeamLink]):
         self._given = dict(environment)
         self._watcher = watcher
         self._link: TeamLink | None = None
+        self._known: tuple[dict[str, str], TeamState] | None = None
+        """The environment and the state of the last connection."""
         self._absence = 'the client is not open'
         self._window = RequestWindow()
         self._new: deque[tuple[Callable[[TeamLink], Job[Any]], Future[Any]]] = deque()
@@ -232,6 +236,9 @@ class RosTransport(JobTransport[TeamLink]):
             with _ENVIRONMENT:
                 link = stack.enter_context(TeamLink(environment, is_lean=True))
                 link.session.restore_environment()
+            if self._known is not None and self._known[0] == environment:
+                link.observer.inherit(self._known[1])
+            self._known = environment, link.observer
             self._window.attach(link)
             if self._watcher is not None:
                 self._watcher.connected(link)
@@ -260,8 +267,11 @@ class RosTransport(JobTransport[TeamLink]):
                     return
 
     def _is_lost(self, link: TeamLink, environment: dict[str, str]) -> bool:
-        if link.observer.team is not None:
-            return link.silence > LOST_S and not link.is_stopping
+        state = link.observer
+        if state.team_heard_at > state.opened_at:
+            is_another = time.monotonic() - state.other_history_at < LOOK_S
+            is_gone = state.silence > LOST_S and (is_another or not state.current_robots)
+            return (is_gone or state.has_begun_anew) and not link.is_stopping
         try:
             return not link.observer.heard and self._find() != environment
         except NoTeamError:

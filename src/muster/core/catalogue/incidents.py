@@ -25,6 +25,8 @@ class IncidentKind(NamedTuple):
     """By default, the advice of its alert."""
     is_shared: bool = False
     """All alerts of this code have one cause, whichever robots raise them."""
+    is_meant: bool = False
+    """A person has ordered it with all that follows, so its alerts do not raise its priority."""
 
 
 class Inhibition(NamedTuple):
@@ -55,7 +57,10 @@ STATES = {
         'Go to it. Restart it if it is off, or move it to where it has radio',
     ),
     'team_stopped': IncidentKind(
-        'All robots are stopped', 'high', 'When all is safe, run `muster estop --all --release`'
+        'All robots are stopped',
+        'high',
+        'When all is safe, run `muster estop --all --release`',
+        is_meant=True,
     ),
     'stopped': IncidentKind('{name} is stopped', 'high', 'When all is safe, release it'),
     'evacuating': IncidentKind(

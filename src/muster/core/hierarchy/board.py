@@ -31,7 +31,7 @@ def draw_board(
     fallen: tuple[RobotId, ...] | None,
 ) -> Board:
     """Draw what a group's ledger shows. The team's leader adds its alerts and its services."""
-    tasks = tuple(replica.ledger.tasks.values())
+    tasks, floor = tuple(replica.ledger.tasks.values()), replica.ledger.floor
     return Board(
         group=group,
         view=view,
@@ -54,6 +54,7 @@ def draw_board(
             alerts=(),
             stops=tuple((replica.ledger.duty.stops or NO_STOPS).open.values()),
             fallen=fallen,
+            on_floor=tuple(sorted(k for k, x in floor.items() if not x.is_cleared)) or None,
             in_order=tuple(
                 name for name, one in replica.ledger.duty.robot_orders.items() if one.is_in_order
             ),

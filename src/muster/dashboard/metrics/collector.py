@@ -18,6 +18,7 @@ from typing import get_args
 from prometheus_client import CollectorRegistry, generate_latest
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
 
+from muster.client.team_state import TeamState
 from muster.client.transport import Alert
 from muster.core.coordinator.base.views import Controls, RobotView, Role, TeamView
 from muster.core.coordinator.status.loads import LoadRecord
@@ -26,8 +27,6 @@ from muster.core.ledger.task import Task
 from muster.core.types import STOPPED, RobotId, StationState, TaskState
 from muster.dashboard.metrics.models import Model, Models
 from muster.dashboard.metrics.tasks import TaskHistograms, ready_at
-from muster.dashboard.web.document import Heard
-from muster.dashboard.web.rows import UNHEARD_S
 
 LOCATIONS = ('place', 'station', 'robot', 'vehicle', 'load', 'handed_over', 'gone', 'unknown')
 Samples = Iterable[tuple[tuple[str, ...], float]]
@@ -36,6 +35,7 @@ Samples = Iterable[tuple[tuple[str, ...], float]]
 @dataclass(frozen=True)
 class _Snapshot:
     team: TeamView
+    controls: Controls
     is_led: bool
     now: float
     tasks: tuple[Task, ...]
@@ -61,7 +61,6 @@ class TeamMetrics:
         """With a new connection: its team may be another."""
         self.models = Models()
         self.alerts: tuple[Alert, ...] = ()
-        self.controls = Controls()
         self.loads: tuple[LoadRecord, ...] | None = None
         """None until the leader's list has been heard."""
         self._histograms.begin()
@@ -71,29 +70,23 @@ class TeamMetrics:
 
     def update(
         self,
-        heard: Heard,
-        now: float,
-        steady: float,
+        heard: TeamState,
         waited_s: Mapping[str, float],
         capacities: Mapping[RobotId, float],
     ) -> None:
-        """Take the team as it is at team time `now` and steady time `steady`.
+        """Take the team as it is now.
 
         Parameters
         ----------
         waited_s : [s] that robots have waited so far, by cause.
         capacities : [J] of the robots' batteries, as far as they are known.
         """
-        team = heard.team
+        team, now = heard.team, heard.now
         if team is None:
             return
-        self._is_shut_down = self.controls.is_shut_down
+        self._is_shut_down = heard.controls.is_shut_down
         members = {one.robot for one in team.robots}
-        robots = {
-            name: view
-            for name, view in heard.robots.items()
-            if name in members and steady - heard.heard_at.get(name, -math.inf) <= UNHEARD_S
-        }
+        robots = {name: view for name, view in heard.current_robots.items() if name in members}
         # Prometheus takes any decrease for a reset, and a new leader may lag for a moment.
         self._ended = {
             state: max(count, getattr(team, f'tasks_{state}'))
@@ -109,14 +102,15 @@ class TeamMetrics:
         self._histograms.take_robots(robots, capacities)
         self._snapshot = _Snapshot(
             team=team,
-            is_led=steady - heard.team_heard_at <= UNHEARD_S,
+            controls=heard.controls,
+            is_led=heard.is_led,
             now=now,
             tasks=heard.tasks,
             robots=robots,
             ended=self._ended,
             terms=terms,
             waited_s=dict(waited_s),
-            models=self.models.current(members, steady),
+            models=self.models.current(members, heard.clock()),
         )
 
     def text(self) -> bytes:
@@ -148,7 +142,7 @@ class TeamMetrics:
         )
         if is_led:
             yield from _tasks(seen)
-            yield from _controls(self.controls)
+            yield from _controls(seen.controls)
             yield from _loads(self.loads)
         yield from _consensus(seen)
         yield from _robots(seen)

@@ -16,7 +16,6 @@ from typing import Any
 from visualization_msgs.msg import MarkerArray
 
 from muster.client.errors import FailedError, OutcomeUnknownError, RefusedError
-from muster.client.jobs.alerts import active_alerts
 from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.team_link import Job, TeamLink, until
 from muster.client.ros.transport import RosTransport
@@ -75,7 +74,7 @@ class Follower:
         self._site = SiteFollower(self.transport)
         self._link: TeamLink | None = None
         self._knows_lanes = False
-        """The leader has told which lanes are closed; events do from then on."""
+        """The leader has told which lanes are blocked; events do from then on."""
         self._markers: Any = None
         self._marker_stream = MarkerStream()
         self._metrics = TeamMetrics()
@@ -118,11 +117,16 @@ class Follower:
         self._site_watch = SiteWatch(node)
         publishes = self._on_markers is None and has_messages()
         self._incidents = IncidentTopic(link) if publishes else None
-        self._recall = recall_events(link, self._document.recall_events)
+        self._recall = recall_events(link, self._take_past)
         self._parcels = ParcelObserver(node, self._document.hear_objects)
         if self._on_markers is None:
             topic = of_team(node, TEAM_MARKERS)
             self._markers = node.create_publisher(MarkerArray, topic, qos.STATE)
+
+    def _take_past(self, records: list[Record]) -> None:
+        assert self._link is not None
+        self._link.observer.recall(records)
+        self._document.recall_events(records)
 
     def turn(self, link: TeamLink) -> None:
         next(self._recall, None)
@@ -167,36 +171,31 @@ class Follower:
     def _write(self, link: TeamLink) -> Document:
         survey = self._survey
         if not self._knows_lanes and survey.closed_lanes is not None:
-            self._document.recall_lanes(survey.closed_lanes, survey.blockers)
+            self._document.recall_blockers(survey.blockers)
             self._knows_lanes = True
         self._shown_at, self._has_news = time.monotonic(), False
         document, heard, steady = self._document, link.observer, time.monotonic()
-        document.hear_schedules(heard.schedules)
         if self._audience.size:  # The list is sent only to a server whose page has been opened.
             document.hear_loads(heard.loads.newest.loads)
-        document.hear_jobs(heard.jobs)
-        document.hear_controls(heard.controls)
-        document.hear_alerts(alerts := active_alerts(heard))
         if heard.team is not None:
             sites = heard.controls.sites
             version = (link, heard.team.team, sites.current if sites is not None else None)
             if (world := self._site.take(version)) is not None:
-                document.hear_world(heard.team.team, world)
+                document.hear_world(heard.team.team, world, sites.former_names if sites else {})
         document.hear_models(heard.models.models())
-        shown = document.write(heard, link.now, steady, survey.queues)
+        shown = document.write(heard, survey.queues)
         is_drawn = self._is_drawn(link)
         self._site_watch.listen(bool(self._audience.size) or is_drawn)
         shown = self._site_watch.add_to(shown, survey.resources)
         # A former leader's latched status would set the counters back.
         self._was_led |= heard.is_current
-        self._metrics.alerts = tuple(one for one in alerts if one.code != SHUT_DOWN)
-        self._metrics.controls = heard.controls
+        self._metrics.alerts = tuple(one for one in heard.active_alerts() if one.code != SHUT_DOWN)
         if steady - self._scraped_at < SCRAPED_S and heard.loads.newest.term >= 0:
             self._metrics.loads = heard.loads.newest.loads
         else:
             self._metrics.loads = None
         if self._was_led:
-            self._metrics.update(heard, link.now, steady, document.waited_s, document.capacities)
+            self._metrics.update(heard, document.waited_s, document.capacities)
         self._parcels.listen_to(document.parcel_watchers() if self._audience.size else [])
         if is_drawn:
             self._draw(shown)

@@ -4,7 +4,8 @@
 """The team as one JSON document: what the page shows, and nothing besides.
 
     now        [s] the team's node clock
-    sight      what can be seen of a team at all: `state` and, in words, `advice`
+    sight      what can be seen of a team at all: `state` and, in words, `advice`; unless it is
+               `led`, all that comes from the ledger is stale
     banners    the states that nobody may miss, see `banners_of`
     team       its leader's word
     floor      the world, see `Floor.drawn`; empty when no team file is known
@@ -39,14 +40,15 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cache, partial
-from typing import Any, Protocol
+from typing import Any
 
 import msgspec
 
-from muster.client.incidents import TeamState, incidents_of
+from muster.client.incidents import incidents_of
+from muster.client.team_state import TeamState
 from muster.client.transport import Alert, missing_voters
 from muster.core.alerts import OF_THE_LEADER
-from muster.core.coordinator.base.views import Controls, RobotView, TeamView
+from muster.core.coordinator.base.views import Controls, RobotView
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.missions import steps_done
@@ -65,7 +67,7 @@ from muster.core.types import (
     TaskState,
     separation,
 )
-from muster.dashboard.banners import Onsets, banners_of, newest_onsets
+from muster.dashboard.banners import banners_of
 from muster.dashboard.recorder import ledger_entry
 from muster.dashboard.stations import station_rows
 from muster.dashboard.traffic.causes import Queues
@@ -74,7 +76,6 @@ from muster.dashboard.web.floor import Floor, Way, stops_ahead
 from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.parcels import Parcels, moves_parcel
 from muster.dashboard.web.rows import (
-    UNHEARD_S,
     alert_row,
     banner_row,
     controls_row,
@@ -109,16 +110,6 @@ STOPS_AHEAD = 16
 """Of one task, for which the way is shown."""
 _CHARGING = 'charge@'
 """Begins the id of what a robot does at the dock that it ends with."""
-
-
-class Heard(Protocol):
-    """What has been heard of a team; a `TeamObserver` is one."""
-
-    team: TeamView | None
-    tasks: tuple[Task, ...]
-    robots: dict[RobotId, RobotView]
-    heard_at: dict[RobotId, float]
-    team_heard_at: float
 
 
 @dataclass(frozen=True)
@@ -159,8 +150,6 @@ class TeamDocument:
         self._blocked: Document = {}
         self._blockers: dict[Blocker, bool] = {}
         """Whether each is still there."""
-        self._changed_lanes: set[str] = set()
-        """Of which an event was heard: it is newer than what the leader sums up."""
         self._retelling = Retelling()
         self._events = EventList()
         self._ends = ExpectedEnds()
@@ -188,9 +177,6 @@ class TeamDocument:
         self._models: Document = {'rollouts': [], 'ladders': []}
         self._parcels = Parcels(None)
         self._robot_rows: Document = {}
-        self._onsets: Onsets = {}
-        self._lost_at: dict[str, float] = {}
-        """[s] team time at which the leader, or the whole team, was last heard."""
 
     @property
     def waited_s(self) -> Mapping[str, float]:
@@ -202,29 +188,26 @@ class TeamDocument:
         """[J] of the batteries; empty without a team file."""
         return self._floor.capacities if self._floor is not None else {}
 
-    def hear_schedules(self, schedules: tuple[ScheduleStatus, ...]) -> None:
-        """Take in all schedules. A bare name could be a special key in JavaScript."""
-        if schedules is not self._told_schedules:
-            self._told_schedules = schedules
-            self._schedules = {f'#{one.schedule.name}': schedule_row(one) for one in schedules}
-
     def hear_loads(self, loads: tuple[LoadRecord, ...]) -> None:
         """Take in the history of all loads."""
         self._parcels.hear(loads)
 
-    def hear_jobs(self, jobs: tuple[SavedJob, ...]) -> None:
-        """Take in all saved jobs."""
-        if jobs is not self._told_jobs:
+    def _follow_ledger(self, state: TeamState) -> None:
+        """Write the rows that have changed. A bare name could be a special key in JavaScript."""
+        if (schedules := state.schedules) is not self._told_schedules:
+            self._told_schedules = schedules
+            self._schedules = {f'#{one.schedule.name}': schedule_row(one) for one in schedules}
+        if (jobs := state.jobs) is not self._told_jobs:
             self._told_jobs, self._jobs = jobs, {f'#{one.name}': job_row(one) for one in jobs}
-
-    def hear_controls(self, controls: Controls) -> None:
-        """Take in what operators have set."""
-        if controls.stations != self._controls.stations:
-            self._stations = station_rows(controls.stations)
+        before, controls = self._controls, state.controls
         self._controls = controls
+        if controls.stations != before.stations:
+            self._stations = station_rows(controls.stations)
+        if controls.closed_lanes != before.closed_lanes:
+            self._set_closed({'|'.join(ends): list(ends) for ends in controls.closed_lanes})
 
-    def hear_alerts(self, alerts: tuple[Alert, ...]) -> None:
-        """Take in the open alerts. Changes of the leader's become events, by subject."""
+    def _follow_alerts(self, alerts: tuple[Alert, ...]) -> None:
+        """Changes of the leader's alerts become events, by subject."""
         before, told = self._told_alerts, {one.id: one for one in alerts}
         if told == before:
             return
@@ -245,7 +228,7 @@ class TeamDocument:
                     )
                 )
 
-    def hear_world(self, team: str, world: World) -> None:
+    def hear_world(self, team: str, world: World, former_names: Mapping[str, str]) -> None:
         """Take in the world that the team works with. It replaces that of the team file."""
         if team != self._floor_name:
             self._find_floor(team)
@@ -253,10 +236,7 @@ class TeamDocument:
         self._floor_drawn, self._areas_at = self._floor.drawn(), math.nan
         self._parcels = self._parcels.with_world(world)
         self._traffic.meter.change_world(world)
-        if self._controls.sites is not None:
-            names = self._controls.sites.former_names
-            self._blockers = {_renamed(one, names): it for one, it in self._blockers.items()}
-            self._closed = {'|'.join(ends): list(ends) for ends in self._controls.closed_lanes}
+        self._blockers = {_renamed(one, former_names): it for one, it in self._blockers.items()}
         self._set_closed(self._closed)
 
     def hear_models(self, models: Models) -> None:
@@ -292,61 +272,51 @@ class TeamDocument:
         if record.kind in (ALERT_RAISED, ALERT_CLEARED) and record.data['code'] in OF_THE_LEADER:
             return
         self._events.add(record)
-        self._onsets = newest_onsets([record], self._onsets)
-        if record.kind in ('lane_closed', 'lane_opened'):
-            self._hear_lane(record)
-        elif record.kind in ('lane_blocked', 'lane_cleared'):
+        if record.kind in ('lane_blocked', 'lane_cleared'):
             self._hear_blocker(record)
         elif record.kind == 'task_done':
             self._traffic.meter.add_done(record.task_id, record.subject)
 
     def recall_events(self, records: Iterable[Record]) -> None:
-        """Take in what happened before anything was heard. Only events and banners show it."""
-        records = list(records)
-        self._onsets = newest_onsets(records, self._onsets)
+        """Take in what happened before anything was heard. Only the list of events shows it."""
         self._events.recall(one for one in records if one.kind != ENDS_EXPECTED)
 
-    def recall_lanes(
-        self, closed: Iterable[tuple[str, str]], blockers: Iterable[Blocker] = ()
-    ) -> None:
-        """Take in which lanes were closed or blocked before anything was heard."""
+    def recall_blockers(self, blockers: Iterable[Blocker]) -> None:
+        """Take in which lanes were blocked before anything was heard."""
         self._blockers = dict.fromkeys(blockers, True) | self._blockers
-        known = {'|'.join(lane(a, b)): [a, b] for a, b in closed}
-        self._set_closed(
-            {name: ends for name, ends in known.items() if name not in self._changed_lanes}
-            | self._closed
-        )
+        self._set_closed(self._closed)
 
-    def write(
-        self, heard: Heard, now: float, steady: float, queues: Queues | None = None
-    ) -> Document:
-        """The document at node time `now` and steady time `steady`; `queues` are the leader's.
+    def write(self, heard: TeamState, queues: Queues | None = None) -> Document:
+        """The document as of now; `queues` are the leader's.
 
         It is a new object; its parts are not to be changed.
         """
         # Counted on from the leader's last word, the clock of a slow simulation runs ahead, and
         # would jump back with each new one. A team that begins anew is far behind.
+        now, steady = heard.now, heard.clock()
         if now > self._now or self._now - now > ANEW_S:
             self._now = now
         team = heard.team
         if team is not None and team.team != self._floor_name:
             self._find_floor(team.team)
+        self._follow_ledger(heard)
+        self._follow_alerts(alerts := heard.active_alerts())
         self._mark_areas()
         self._write_tasks(heard.tasks)
         robots = self._robot_rows = self._robots(heard, steady)
         bodies = {name: view for name, view in heard.robots.items() if not view.is_witness}
         traffic = self._traffic.write(bodies, heard.heard_at, queues or {}, self._now, steady)
-        sight = _sight(heard, steady, self._told_alerts.values())
-        banners = self._banners(heard, sight['state'], steady)
+        places = self._floor.places if self._floor is not None else ()
+        banners = [*map(banner_row, banners_of(heard, places, alerts))]
         fallen = (name for one in banners if one['kind'] == 'fall' for name in one['robots'])
         for name in robots.keys() & fallen:
             robots[name]['has_fallen'] = True
         return {
             'now': round(self._now, 1),
-            'sight': sight,
+            'sight': _sight(heard, alerts),
             'banners': banners,
-            'incidents': self._incidents(heard, sight['state'], steady),
-            'team': team_row(team, steady - heard.team_heard_at) if team is not None else {},
+            'incidents': [*map(incident_row, incidents_of(heard, places, alerts))],
+            'team': team_row(team, heard.leader) if team is not None else {},
             'floor': self._floor_drawn,
             'closed': self._closed,
             'blocked': self._blocked,
@@ -374,33 +344,6 @@ class TeamDocument:
             'charge': {name: self._charge[name].shown() for name in robots},
             'traffic': traffic,
         }
-
-    def _banners(self, heard: Heard, sight: str, steady: float) -> list[Document]:
-        heard_at = {
-            'leaderless': heard.team_heard_at,
-            'silent': max([heard.team_heard_at, *heard.heard_at.values()]),
-        }
-        if sight not in self._lost_at:
-            is_lost = sight in heard_at
-            self._lost_at = {sight: self._now - (steady - heard_at[sight])} if is_lost else {}
-        banners = banners_of(
-            heard,
-            self._controls,
-            self._onsets.values(),
-            self._told_alerts.values(),
-            unled_since=self._lost_at.get('leaderless'),
-            silent_since=self._lost_at.get('silent'),
-            places=self._floor.places if self._floor is not None else (),
-        )
-        return [*map(banner_row, banners)]
-
-    def _incidents(self, heard: Heard, sight: str, steady: float) -> list[Document]:
-        places = self._floor.places if self._floor is not None else ()
-        current = {name for name, at in heard.heard_at.items() if steady - at <= UNHEARD_S}
-        state = TeamState(
-            heard.team, heard.robots, self._controls, places, sight == 'led', current
-        )
-        return [*map(incident_row, incidents_of([*self._told_alerts.values()], state))]
 
     def _mark_areas(self) -> None:
         areas = self._floor_drawn.get('areas')
@@ -438,18 +381,18 @@ class TeamDocument:
         self._traffic = LiveTraffic(world, self._ledger_task)
         self._set_closed(self._closed)
 
-    def _robots(self, heard: Heard, steady: float) -> Document:
+    def _robots(self, heard: TeamState, steady: float) -> Document:
         """Those of the team, or all that were heard while nobody has said who belongs to it."""
         summaries = {one.robot: one for one in heard.team.robots} if heard.team else {}
         rows: Document = {}
         for name in sorted(summaries or heard.robots):
             view = heard.robots.get(name)
-            row = robot_row(summaries.get(name), view, steady - heard.heard_at.get(name, steady))
+            row = robot_row(heard, name, summaries.get(name))
             if view is not None and not view.is_witness:
                 row |= self._ways_of(view, steady)
                 self._remember(view, steady)
             bound = self._controls.without_radio.get(name)
-            if bound is not None and bound.area and row['mode'] == 'lost':
+            if bound is not None and bound.area and row['mode'] == 'lost' and heard.is_led:
                 doing = f'in {bound.area} without radio, for at most {bound.seconds:.0f} s'
                 row |= {'mode': 'limited', 'reason': doing, 'activity': doing, 'unheard_s': 0}
             rows[name] = row
@@ -521,14 +464,6 @@ class TeamDocument:
         self._held = [task for task in tasks if task.is_held]
         self._cut_off = None
 
-    def _hear_lane(self, record: Record) -> None:
-        a, _, b = record.detail.partition(' to ')
-        name = '|'.join(lane(a, b))
-        others = {key: ends for key, ends in self._closed.items() if key != name}
-        is_closed = record.kind == 'lane_closed'
-        self._changed_lanes.add(name)
-        self._set_closed({**others, name: [a, b]} if is_closed else others)
-
     def _hear_blocker(self, record: Record) -> None:
         data = record.data
         at, lanes = Pose2D(data['x'], data['y'], 0.0, data['level']), data['lanes']
@@ -576,17 +511,8 @@ def _phase(status: LadderStatus) -> str:
     return status.phase.value if status.phase else ''
 
 
-def _sight(heard: Heard, steady: float, alerts: Iterable[Alert]) -> Document:
-    """Whether there is a team, somebody leads it, and it still says something."""
-    times = [*heard.heard_at.values()]
-    if heard.team is not None:
-        times.append(heard.team_heard_at)
-    if not times:
-        return {'state': 'nobody'}
-    silent_s = steady - max(times)
-    if silent_s > UNHEARD_S:
-        return {'state': 'silent', 'silent_s': int(silent_s)}
-    is_led = heard.team is not None and steady - heard.team_heard_at <= UNHEARD_S
-    if not is_led and (missing := missing_voters(alerts)):
-        return {'state': 'leaderless', 'switch_on': missing}
-    return {'state': 'led' if is_led else 'leaderless'}
+def _sight(heard: TeamState, alerts: Iterable[Alert]) -> Document:
+    if (sight := heard.sight) == 'silent':
+        return {'state': sight, 'silent_s': int(heard.clock() - heard.last_heard_at)}
+    missing = missing_voters(alerts) if sight == 'leaderless' else []
+    return {'state': sight, **({'switch_on': missing} if missing else {})}

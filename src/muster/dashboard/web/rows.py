@@ -13,13 +13,14 @@ from typing import Any
 
 import msgspec
 
+from muster.client.freshness import Freshness
 from muster.client.incidents import Incident
+from muster.client.team_state import TeamState
 from muster.client.transport import Alert
 from muster.core.coordinator.base.views import (
     Controls,
     GroupView,
     RobotSummary,
-    RobotView,
     Role,
     TeamView,
 )
@@ -47,21 +48,18 @@ from muster.dashboard.traffic.old_activities import old_wait
 from muster.dashboard.web.merge_patch import Document
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 from muster.ros.base.diagnostics import judge
-from muster.runtime.brake import STOPPED
 
 _OF_HELP = ('id', 'robot', 'task_id', 'cause', 'reason', 'step', 'asked_at', 'helper')
 _OF_INCIDENT = (
     *('id', 'title', 'priority', 'subject', 'subject_kind', 'place', 'since', 'next_step'),
     *('view_of', 'is_acknowledged'),
 )
-UNHEARD_S = 4.0
-"""[s] of silence after which a robot's own word is old; it speaks twice a second."""
 _ALERT_SEVERITY = (Severity.INFO, Severity.WARNING, Severity.ERROR)
 """By the level of the alert."""
 
 
-def team_row(team: TeamView, silent_s: float) -> Document:
-    """The team by its leader's word, last heard `silent_s` ago."""
+def team_row(team: TeamView, freshness: Freshness) -> Document:
+    """The team by its leader's last word."""
     return {
         'name': team.team,
         'leader': team.leader,
@@ -69,8 +67,12 @@ def team_row(team: TeamView, silent_s: float) -> Document:
         'commit': team.commit_index,
         'has_quorum': team.has_quorum,
         'pause': team.pause.name,
-        'silent_s': int(silent_s) if silent_s > UNHEARD_S else 0,
+        'silent_s': _stale_s(freshness),
     }
+
+
+def _stale_s(freshness: Freshness) -> int:
+    return 0 if freshness.is_current else int(freshness.age_s or 0)
 
 
 def alert_row(alert: Alert) -> Document:
@@ -124,21 +126,20 @@ def controls_row(controls: Controls) -> Document:
     }
 
 
-def robot_row(
-    summary: RobotSummary | None, view: RobotView | None, silent_s: float = 0.0
-) -> Document:
-    """One robot by its own word, last heard `silent_s` ago, and by its leader's."""
-    mode, reason = condition(summary, view)
+def robot_row(state: TeamState, name: str, summary: RobotSummary | None) -> Document:
+    """One robot by its own last word, and by its leader's. Its mode comes from current ones."""
+    view, is_heard = state.robots.get(name), state.hears(name)
+    mode, reason = condition(summary if state.is_led else None, view if is_heard else None)
     row: Document = {'mode': mode, 'reason': reason}
     if summary is not None:
         row |= {
             'squad': summary.squad,
             **_charge(summary.battery),
             'task': summary.task_id,
-            'lost_s': 0 if summary.is_alive else int(summary.silent_s),
+            'lost_s': 0 if summary.is_alive or not state.is_led else int(summary.silent_s),
             'is_sent_home': summary.is_sent_home,
         }
-    unheard = {'unheard_s': int(silent_s) if silent_s > UNHEARD_S else 0}
+    unheard = {'unheard_s': _stale_s(state.report(name))}
     if view is not None and view.is_witness:
         row |= {'squad': view.squad, 'task': '', **unheard}
     elif view is not None:
@@ -147,11 +148,11 @@ def robot_row(
             **_position(view.pose),
             **_charge(view.battery),
             'task': view.task_id,
-            'activity': view.activity,
-            **_wait(view.wait or old_wait(view.activity)),
+            'activity': view.activity if is_heard else '',
+            **_wait((view.wait or old_wait(view.activity)) if is_heard else None),
             'progress': round(view.progress, 2),
             'queue': [one for one in view.schedule if one != view.task_id],
-            'is_stopped': view.unfit_reason == STOPPED,
+            'is_stopped': state.reports_stop(name),
             'speed': round(view.speed_factor, 2),
             'capabilities': list(view.capabilities),
             'lacks': list(view.lost_capabilities),

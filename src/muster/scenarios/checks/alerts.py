@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from muster.client.jobs.alerts import active_alerts
 from muster.core.alerts import MOST_NAMED, Cause, Condition, Facts, Subject
 from muster.core.loads import TO_ROBOT, TRAIL_M, UNNAMED, named_load
 from muster.core.types import Pose2D, RobotId, separation
@@ -101,7 +100,9 @@ class Alerts:
         """Whether clients list a true alert about a robot. One that a new leader has inherited
         is in that list, although no message repeats it."""
         self._observer.look()
-        listed = self._stated.keys() & {(x.code, x.subject) for x in active_alerts(self._observer)}
+        listed = self._stated.keys() & {
+            (x.code, x.subject) for x in self._observer.active_alerts()
+        }
         return any(robot in self._subjects(key[0], self._stated[key]) for key in listed)
 
     def subjects_of(self, code: str, subject: str) -> set[str]:

@@ -83,7 +83,7 @@ class Guest:
     def _play(self, requests: RequestPlayer) -> list[Task]:
         link, scenario = self._link, self._director.scenario
         ended: dict[TaskId, Task] = {}
-        while min(link.silence, self._time.silence) < SILENT_S:
+        while min(link.observer.silence, self._time.silence) < SILENT_S:
             self._step()
             for line in requests.step(self._played_s, link.desk.answers):
                 self._tell(str(line))

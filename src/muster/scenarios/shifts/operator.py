@@ -15,7 +15,7 @@ import re
 from collections.abc import Sequence
 from functools import partial
 
-from muster.client.jobs.alerts import active_incidents
+from muster.client.incidents import incidents_of
 from muster.core.progress.alerts import (
     DEAD_SPOT,
     KEEPS_FAILING,
@@ -126,7 +126,7 @@ class Operator:
         """Replace the remedies that have not helped by those of their incidents."""
         self._link.observer.look()
         offered: dict[int, tuple[Remedy, ...]] = {n: (x,) for n, x in enumerate(remedies)}
-        for incident in active_incidents(self._link.observer, (), self._link.is_led):
+        for incident in incidents_of(self._link.observer):
             tried = [x for alert in incident.alerts for x in alert.remedies]
             if incident.returns and incident.remedies and incident.remedies[0] not in tried:
                 own = [

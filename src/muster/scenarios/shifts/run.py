@@ -24,6 +24,7 @@ from muster.core.operations.table import OPERATIONS
 from muster.core.types import RemoveSchedule, RobotId, Submit, TaskSpec
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.scenario_file import Stage
+from muster.scenarios.checks.shown_state import ShownStateChecker
 from muster.scenarios.checks.truth import PERIOD_S
 from muster.scenarios.play.rehearsal import Rehearsal, RehearsalResult
 from muster.scenarios.play.slow_heartbeats import require_no_faults
@@ -69,6 +70,7 @@ class ShiftRun(Rehearsal):
         self.team = self.team_run
         self.team.limit_waits(not shift.operator_s)
         self.team.draw_computers()
+        self.shown = ShownStateChecker(self.team, link.observer)
         self.crew = Crew(self, stage)
         self._watch = SituationWatch(self.referee.truth, self.referee.waits)
         rng = random.Random(f'{shift.seed}/operator')

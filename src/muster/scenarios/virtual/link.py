@@ -13,7 +13,6 @@ from functools import partial
 from typing import Any
 
 from muster.client.errors import NoTeamError, NotFoundError
-from muster.client.jobs.alerts import active_alerts
 from muster.client.jobs.link import FIND_S, Job, Link, Result
 from muster.client.jobs.runner import TURN_S, WINDOW, step_job, typed_request
 from muster.client.ros.request_desk import RESEND_S
@@ -162,7 +161,7 @@ class VirtualLink(Link):
     def found(self) -> Job[TeamView]:
         if not (yield from self.until(lambda: self.observer.tasks_are_current, FIND_S)):
             running = ', '.join(self.observer.hosts) or 'none'
-            running += whom_to_switch_on(active_alerts(self.observer))
+            running += whom_to_switch_on(self.observer.active_alerts())
             raise NoTeamError(f'the team has no majority, so nobody leads; running: {running}')
         assert self.observer.team is not None
         return self.observer.team

@@ -1,48 +1,66 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Keeps what the robots of a simulation publish. It hears all that have any radio."""
+"""Fills a `TeamState` with what the robots of a simulation publish."""
 
 from __future__ import annotations
 
-import math
-from collections.abc import Callable
+from collections.abc import Iterable
+from typing import NamedTuple
 
-from msgspec.structs import asdict
+from msgspec.structs import asdict, replace
 
-from muster.client.ros.squads import with_crews, with_robots
-from muster.core.alerts import OpenAlert, Subject, renewed
+from muster.client.team_state import ONSETS, TeamState
+from muster.core.alerts import Subject, renewed
 from muster.core.coordinator.base.effects import Effect, Report, Warn
-from muster.core.coordinator.base.views import Board, Controls, RobotView, TeamView
+from muster.core.coordinator.base.views import Board, RobotView
 from muster.core.coordinator.floor_service import OF_THE_FLOOR
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.hierarchy.host import Host
-from muster.core.ledger.task import Task
-from muster.core.remedies import Remedy
 from muster.core.types import GroupId, RobotId
-from muster.invariants.record import ALERT_RAISED, Record
+from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
+from muster.ros.base.remedy_lists import AlertRemedies, RemedyList
 from muster.simulation.given_team import GivenTeamRun
 
 
-class VirtualObserver:
-    """Implements `Observer`. Call `look` before reading it."""
+class Published(NamedTuple):
+    """What one robot would publish now."""
+
+    view: RobotView
+    boards: tuple[Board, ...]
+    stamp: float
+
+
+def pass_on(published: Iterable[Published], state: TeamState) -> dict[GroupId, Board]:
+    """Have a state hear some robots, and return the boards that have counted."""
+    taken = {}
+    for view, boards, stamp in published:
+        state.hear_robot(view)
+        for board in boards:
+            if state.hear_team(board.view, stamp, board.group):
+                taken[board.group] = board
+    for group, board in taken.items():
+        state.hear_tasks({task.id: task for task in board.tasks}, board.view.term, group)
+        if not group:
+            state.hear_controls(board.controls, version := (board.view.term, board.log_index))
+            state.hear_schedules(board.schedules, board.jobs, version)
+    return taken
+
+
+class VirtualObserver(TeamState):
+    """It hears all robots that have any radio. Call `look` before reading it."""
 
     def __init__(self, run: GivenTeamRun) -> None:
-        self.team: TeamView | None = None
-        self.team_stamp = self.subscribed_at = 0.0
-        self.team_heard_at = -math.inf
-        self.tasks: tuple[Task, ...] = ()
-        self.robots: dict[RobotId, RobotView] = {}
-        self.alerts: dict[tuple[RobotId, str], Record] = {}
-        self.controls = Controls()
+        super().__init__(lambda: run.agenda.now, run.robots)
         self.boards: dict[GroupId, Board] = {}
         self.ends = ExpectedEnds()
         self._run = run
         self._raised_by: dict[tuple[RobotId, str], object] = {}
         self.told: dict[tuple[RobotId, str], Warn] = {}
         """The message that last raised each alert."""
-        self._by_subject: dict[tuple[RobotId, str], tuple[OpenAlert, ...]] = {}
-        self._listeners: list[Callable[[Record], None]] = []
+        self._lists = {name: RemedyList(name, {}) for name in run.robots}
+        for one in self._lists.values():
+            self._alerts.hear_remedies(one)
 
     @property
     def hosts(self) -> dict[RobotId, Host]:
@@ -58,18 +76,9 @@ class VirtualObserver:
     def heard(self) -> list[RobotId]:
         return sorted(self.hosts)
 
-    def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]:
-        return self.told[robot, code].remedies if (robot, code) in self.told else ()
-
-    def by_subject(self, robot: RobotId, code: str) -> tuple[OpenAlert, ...]:
-        return self._by_subject[robot, code] if (robot, code) in self.alerts else ()
-
     def subjects(self) -> set[Subject]:
         """Return what the open alerts are about."""
         return {one.cause.subject for key in self.alerts for one in self.by_subject(*key)}
-
-    def hear_records(self, listener: Callable[[Record], None]) -> None:
-        self._listeners.append(listener)
 
     def hear(self, robot: RobotId, told: Effect) -> None:
         """Take an event or an alert."""
@@ -77,47 +86,45 @@ class VirtualObserver:
         if isinstance(told, Report):
             if told.kind == ENDS_EXPECTED:
                 self.ends.hear(robot, told.data)
-            for listener in self._listeners:
-                listener(Record(at=at, steady=steady, robot=robot, **asdict(told)))
+            if self._listeners or told.kind in ONSETS:
+                self.hear_event(Record(at=at, steady=steady, robot=robot, **asdict(told)))
         elif isinstance(told, Warn) and told.is_active:
             key, data = (robot, told.code), {'code': told.code, 'level': told.level}
             self.end_orphaned_alerts()
-            self._by_subject[key] = renewed(self.by_subject(*key), told.alerts(robot, at))
-            self.alerts[key] = Record(
-                at=at, steady=steady, kind=ALERT_RAISED, detail=told.text, data=data
-            )
+            subjects = renewed(self.by_subject(*key), told.alerts(robot, at))
+            self._lists[robot].alerts[told.code] = AlertRemedies(at, told.remedies, subjects)
             self._raised_by[key], self.told[key] = self._source(*key), told
+            raised = Record(at=at, steady=steady, kind=ALERT_RAISED, robot=robot, data=data)
+            self._alerts.show(replace(raised, detail=told.text))
         elif isinstance(told, Warn):
-            self.alerts.pop((robot, told.code), None)
+            self._end(robot, told.code)
 
     def time_of(self, name: RobotId) -> float:
         """[s] team time, as a robot knows it."""
         robot = self._run.robots[name]
         return (robot.host.time.of(robot.now()) if robot.host else robot.now()).node
 
-    def look(self) -> None:
-        """Read the status of each robot, and the boards of the leaders with the highest terms."""
+    def published(self) -> dict[RobotId, Published]:
+        """What each process that would answer would publish now."""
+        found = {}
         for name, host in self.hosts.items():
             now = self._run.robots[name].now()
-            self.robots[name] = host.robot_view(now)
-            for board in host.boards(now):
-                if board.view.term >= self.boards.get(board.group, board).view.term:
-                    self.boards[board.group] = board
-                    if not board.group:
-                        self.team_stamp = self.time_of(name)
-                        self.team_heard_at = self._run.agenda.now
+            found[name] = Published(host.robot_view(now), host.boards(now), self.time_of(name))
+        return found
+
+    def look(self) -> None:
+        """Hear the status of each robot, and the boards of the leaders."""
+        self.boards |= pass_on(self.published().values(), self)
         self.end_orphaned_alerts()
-        if top := self.boards.get(''):
-            squads = [one for one in self.boards.values() if one.group]
-            self.team = with_robots(top.view, {one.group: one.view for one in squads})
-            by_squad = {one.group: {task.id: task for task in one.tasks} for one in squads}
-            self.tasks, self.controls = with_crews(top.tasks, by_squad), top.controls
 
     def end_orphaned_alerts(self) -> None:
-        """Drop the alerts of processes that have ended."""
-        self.alerts = {
-            k: x for k, x in self.alerts.items() if self._raised_by[k] is self._source(*k)
-        }
+        """End the alerts of processes that have ended."""
+        for key in [x for x in self.alerts if self._raised_by[x] is not self._source(*x)]:
+            self._end(*key)
+
+    def _end(self, robot: RobotId, code: str) -> None:
+        if self._lists[robot].alerts.pop(code, None):
+            self._alerts.show(replace(self.alerts[robot, code], kind=ALERT_CLEARED))
 
     def _source(self, name: RobotId, code: str) -> object:
         """The machine with which an alert ends. That of the floor outlasts a change of squad."""

@@ -82,7 +82,7 @@ class VirtualTransport(JobTransport[VirtualLink]):
 
     async def schedules(self) -> list[ScheduleStatus]:
         await self.run(VirtualLink.found)
-        return list(self._link.observer.boards[''].schedules)
+        return list(self._link.observer.schedules)
 
     async def loads(self) -> list[LoadRecord]:
         await self.run(VirtualLink.found)
@@ -90,7 +90,7 @@ class VirtualTransport(JobTransport[VirtualLink]):
 
     async def jobs(self) -> list[SavedJob]:
         await self.run(VirtualLink.found)
-        return list(self._link.observer.boards[''].jobs)
+        return list(self._link.observer.jobs)
 
     async def models(self) -> Models:
         return await self.run(_models)

@@ -154,6 +154,7 @@ INVARIANTS = (
         left_out=lambda run: None if judged_bodies(run) else '',
     ),
     Invariant('I24', 'Loads are booked where they are', StockChecker, needs_given_team=True),
+    Invariant('I25', 'What is shown as current is true', None),
 )
 """The numbered invariants of the guarantees page."""
 

@@ -253,6 +253,8 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     """Robots that do their tasks in the order of arrival."""
     fallen: tuple[RobotId, ...] | None = None
     """Robots that lie on the floor, also silent ones; None from a leader that cannot tell."""
+    on_floor: tuple[RobotId, ...] | None = None
+    """Robots and vehicles whose floor nobody has cleared; None if the team keeps no floor."""
 
     def acknowledgement(
         self, robot: RobotId, code: str, at: float, alert_id: str | None = None

@@ -95,7 +95,8 @@ function banner(kind, sign, choose) {
       say(headline, told.headline);
       say(text, told.text);
       say(wayBack, told.way_back);
-      say(origin, originOf(told, now));
+      say(origin, originOf(told, now) + (told.as_of === undefined ? '' : ` As last heard at ${clock(told.as_of)}.`));
+      node.classList.toggle('stale', told.as_of !== undefined);
       node.classList.toggle('unconfirmed', Boolean(told.unconfirmed?.length));
       robots = { stop: told.unconfirmed, fall: told.robots, pause: told.robots }[kind] ?? [];
       select.hidden = !robots.length;

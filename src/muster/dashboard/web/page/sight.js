@@ -16,9 +16,16 @@ export function sight(team, choose, offer) {
   let isLive = false;
   let advice = '';
 
+  function tellLink() {
+    const { state } = team.now.sight;
+    const words = { silent: 'No contact', leaderless: 'Partly known' }[/** @type {'silent'} */ (state)] ?? 'Live';
+    say(byId('connection'), isLive ? words : 'Not connected');
+  }
+
   function tell() {
     const { sight: seen } = team.now;
     document.body.dataset.sight = seen.state;
+    if (document.body.dataset.link) tellLink();
     nobody.hidden = seen.state !== 'nobody';
     if (seen.state === 'nobody' && seen.advice !== advice) {
       advice = seen.advice ?? '';
@@ -46,7 +53,7 @@ export function sight(team, choose, offer) {
       if (now === isLive && document.body.dataset.link) return;
       isLive = now;
       document.body.dataset.link = now ? 'live' : 'lost';
-      say(byId('connection'), now ? 'Live' : 'Not connected');
+      tellLink();
     },
   };
 }

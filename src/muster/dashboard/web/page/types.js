@@ -167,6 +167,7 @@
  * @property {number} [since]
  * @property {string[]} robots
  * @property {string[]} [unconfirmed]
+ * @property {number} [as_of]
  *
  * @typedef {object} Event
  * @property {number} at

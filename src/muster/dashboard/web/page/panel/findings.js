@@ -45,7 +45,9 @@ export function leadOf(members) {
 export function findings(now) {
   const found = [];
   for (const [name, robot] of Object.entries(now.robots)) {
-    if (robot.mode === 'lost') {
+    if (robot.mode === 'lost' && now.sight.state !== 'led') {
+      found.push({ level: /** @type {const} */ ('ERROR'), text: `Neither ${name} nor a leader is heard.`, robot: name });
+    } else if (robot.mode === 'lost') {
       const text = `${now.team.leader || 'The leader'} has not heard ${name} for ${duration(robot.lost_s ?? 0)}.`;
       found.push({ level: /** @type {const} */ ('ERROR'), text, robot: name });
     } else if (robot.unheard_s) {

@@ -43,7 +43,7 @@ class _Source:
 
 
 class ActiveAlerts:
-    """Kept by a `TeamObserver`.
+    """Kept by a `TeamState`.
 
     Parameters
     ----------
