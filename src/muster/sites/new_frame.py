@@ -18,9 +18,9 @@ from pydantic import BaseModel
 from muster.core.types import ConfigurationError, Pose2D
 from muster.execution.safeguards.pose_check import Shift
 from muster.runtime.files.local_time import Parser
-from muster.runtime.files.site_entries import Point, Wall
+from muster.runtime.files.site_entries import Box, Point, Wall
 from muster.runtime.files.team_file import Team
-from muster.runtime.files.world_file import World
+from muster.runtime.files.world_file import Stairs, World
 from muster.sites.writing import flow_text
 
 MOST_ERROR_M = 0.25
@@ -31,6 +31,7 @@ DIGITS = 6
 KERB_M = 0.02
 """[m] of the height and the thickness of a wall that only marks the edge of the floor."""
 _Entry = TypeVar('_Entry', bound=BaseModel)
+_Solid = TypeVar('_Solid', Box, Stairs)
 
 
 def fit(world: World, positions: Mapping[str, complex]) -> Shift:
@@ -69,9 +70,8 @@ def moved_world(world: World, shift: Shift) -> World:
     def point(at: Point) -> Point:
         return _pose(shift, *at)[:2]
 
-    def solid(one: _Entry) -> _Entry:
-        given = dict(one)
-        x, y, yaw = _pose(shift, *given['center'], given['yaw'])
+    def solid(one: _Solid) -> _Solid:
+        x, y, yaw = _pose(shift, *one.center, one.yaw)
         return _with(one, center=(x, y), yaw=yaw)
 
     x0, y0, x1, y1 = world.bounds

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.arguments.stops import StopType
-from muster.cli.terminal.output import echo
+from muster.cli.terminal.output import echo, json_option, print_json
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.path_option import UserPath
 
@@ -68,6 +68,7 @@ def _positions(
 @click.option(
     '--unverified', is_flag=True, help="Accept a backup that the team's keys have not signed."
 )
+@json_option
 def move(
     team: str,
     positions: dict[str, complex],
@@ -76,6 +77,7 @@ def move(
     level: str,
     backup: Path | None,
     unverified: bool,
+    as_json: bool,
 ) -> None:
     """Move a site, with all that refers to it, into the frame of a new map.
 
@@ -126,7 +128,12 @@ def move(
             new = stack.enter_context(writing(backup := _new_name(backup)))
             move_backup(old, new, shift, worlds, keys)
         write_files(files)
-    _report(shift.offset, shift.turn, files, backup)
+    if as_json:
+        written = [str(path) for path in (*files, backup) if path]
+        pose = {'x': shift.offset.real, 'y': shift.offset.imag, 'yaw': shift.turn}
+        print_json({'origin': pose, 'written': written})
+    else:
+        _report(shift.offset, shift.turn, files, backup)
 
 
 def _is_shipped(path: Path) -> bool:
