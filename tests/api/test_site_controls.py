@@ -70,9 +70,13 @@ def test_health_needs_no_token_and_fails_without_a_leader(server):
     assert requests.get(url, timeout=30).status_code == 503
 
 
-def test_an_observer_starts_an_evacuation_but_only_an_operator_ends_it(server, call, client):
+def test_only_an_operator_starts_or_ends_an_evacuation(server, call, client):
     observer, cursor = server.token('eve', Right.OBSERVER), client.cursor()
-    assert call('POST', '/evacuation', token=observer).ok
+    assert call('POST', '/evacuation', token=observer).status_code == 403
+    batch = {'requests': [{'type': 'set_evacuation', 'is_evacuating': True, 'request_id': 'out'}]}
+    assert call('POST', '/requests', batch, token=observer).status_code == 403
+    assert not client.status().is_evacuating
+    assert call('POST', '/evacuation').ok
     client.evacuate()
     assert call('DELETE', '/evacuation', token=observer).status_code == 403
     with pytest.raises(RefusedError, match='evacuate --end'):
@@ -81,7 +85,7 @@ def test_an_observer_starts_an_evacuation_but_only_an_operator_ends_it(server, c
     client.end_evacuation()
     assert not client.status().is_evacuating
     told = [(one.kind, one.data['by']) for one in client.event_page(cursor).events]
-    assert told == [('evacuation_started', 'eve'), ('evacuation_ended', 'owner')]
+    assert told == [('evacuation_started', 'owner'), ('evacuation_ended', 'owner')]
 
 
 def test_a_task_explains_that_it_waits_for_the_end_of_an_evacuation(client):

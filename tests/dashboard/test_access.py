@@ -62,7 +62,8 @@ class House:
         tls: Certificate | None = None,
     ) -> None:
         async def run() -> None:
-            access = Access(self.operators, KEY, 'owner', host, clock=lambda: self.now)
+            ended = self.operators.path.with_name('signed_out')
+            access = Access(self.operators, KEY, 'owner', host, lambda: self.now, ended=ended)
             deeds = Deeds(*self._deeds, clock=partial(next, self._moments))
             tokens, audience = Tokens(self.operators, KEY, 'owner'), Audience()
             app = application(audience, self.contact, access, deeds, tokens)
@@ -330,8 +331,8 @@ def test_connections_that_never_ask_are_ended() -> None:
     ('who', 'remote', 'headers', 'statuses'),
     [
         ('alice', '10.0.0.7', {'Muster-Dashboard': '1'}, [200, 200, 200]),
-        ('olaf', '10.0.0.7', {'Muster-Dashboard': '1'}, [200, 200, 403]),
-        ('', '', {'Muster-Dashboard': '1'}, [200, 200, 403]),
+        ('olaf', '10.0.0.7', {'Muster-Dashboard': '1'}, [200, 403, 403]),
+        ('', '', {'Muster-Dashboard': '1'}, [200, 403, 403]),
         ('', '10.0.0.7', {'Muster-Dashboard': '1'}, [403, 403, 403]),
         ('alice', '', {}, [401, 401, 401]),
         ('alice', '', {'Muster-Dashboard': '1', 'Origin': 'http://other.test'}, [403, 403, 403]),
@@ -412,3 +413,44 @@ def test_no_port_is_opened_to_other_computers_without_tls_or_a_proxy(monkeypatch
     monkeypatch.setattr(web, 'TCPSite', None)
     with pytest.raises(ConfigurationError, match='--certificate'):
         asyncio.run(serve('0.0.0.0', 0, '', None, as_json=False))
+
+
+def test_a_cookie_opens_nothing_after_its_sign_out_also_on_the_next_server(house):
+    kept = {}
+
+    async def sign_in_twice_and_out_once(client):
+        for name in ('other', 'ended'):
+            await client.post('/sign-in', json={'token': house.alice})
+            cookies = client.session.cookie_jar.filter_cookies(client.make_url('/'))
+            kept[name] = cookies[COOKIE].value
+        await client.post('/sign-out', json={})
+        await try_both(client)
+
+    async def try_both(client):
+        for name, answer in (('ended', 403), ('other', 200)):
+            client.session.cookie_jar.update_cookies({COOKIE: kept[name]}, client.make_url('/'))
+            assert await status(client, REQUESTS, BATCH) == answer
+
+    house.visit(sign_in_twice_and_out_once)
+    house.visit(try_both)
+
+
+@pytest.mark.parametrize('how', ['removed', 'signed out'])
+def test_an_open_page_is_sent_nothing_more_once_its_session_has_ended(house, how):
+    async def visit(client):
+        await client.post('/sign-in', json={'token': house.alice})
+        async with client.ws_connect('/live') as socket:
+            assert (await socket.receive_json())['who'] == 'alice'
+            if how == 'removed':
+                house.operators.remove('alice')
+            else:
+                await client.post('/sign-out', json={})
+
+            async def read_to_the_end():
+                return [one async for one in socket]
+
+            await asyncio.wait_for(read_to_the_end(), 30)
+        async with client.ws_connect('/live') as socket:
+            assert (await socket.receive_json())['may_not_view']
+
+    house.visit(visit, remote='192.0.2.7')

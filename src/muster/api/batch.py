@@ -24,7 +24,6 @@ from muster.api.problems import MOST_FLAWS, ProblemError, flawed
 from muster.client import models, wire
 from muster.client.errors import InvalidRequestError
 from muster.core import refusals
-from muster.core.operations.table import operation_of
 from muster.core.patches import NO_FIELDS
 from muster.core.types import Request, Response, TaskSpec
 from muster.runtime.files.moments import as_stated
@@ -68,11 +67,6 @@ class BatchBody:
 
     def __len__(self) -> int:
         return len(self._requests) + len(self.oversized)
-
-    @property
-    def is_open_to_all(self) -> bool:
-        """It has only requests that need no role."""
-        return {operation_of(one).role for one in self._requests} == {None}
 
     @property
     def needs_time(self) -> bool:

@@ -115,7 +115,6 @@ def _request(
     path: str,
     body: type | None = None,
     status: int = 200,
-    right: Right = Right.OPERATOR,
 ) -> Callable[[Maker], None]:
     """Register an operation that sends the leader one request."""
 
@@ -126,7 +125,9 @@ def _request(
         handler.__name__, handler.__doc__ = make.__name__, make.__doc__
         query = inputs.AnswerQuery
         ROUTES.append(
-            Route(method, path, handler, Response, query, body, right, status, True, False)
+            Route(
+                method, path, handler, Response, query, body, Right.OPERATOR, status, True, False
+            )
         )
 
     return register
@@ -518,9 +519,7 @@ def _add_operation(row: Operation, form: Http) -> None:
 
     body = getattr(inputs, form.body) if form.body else inputs.body_of(row, form.path)
     make.__name__, make.__doc__ = form.name or row.name, form.summary
-    _request(form.method, form.path, body, right=Right.OPERATOR if row.role else Right.OBSERVER)(
-        make
-    )
+    _request(form.method, form.path, body)(make)
 
 
 for _row in OPERATIONS.values():

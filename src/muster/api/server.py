@@ -102,11 +102,16 @@ class _Server:
 
     async def call(self, route: Route, request: web.Request) -> web.StreamResponse:
         caller = await self._tokens.caller(request)
-        is_allowed = route.right is not Right.OPERATOR or caller.right is Right.OPERATOR
         with background.stopping() if route.is_urgent else self._admitted(caller):
-            body = None if is_allowed else await _open_batch(request, route, caller)
-            query = _query(request, route.query)
-            if is_allowed and route.body is not None:
+            if route.right is Right.OPERATOR and caller.right is not Right.OPERATOR:
+                who = (
+                    f'{caller.name} is an observer, who'
+                    if caller.name
+                    else 'sign in first: a visitor'
+                )
+                raise ProblemError('forbidden', f'{who} may read, and stop robots')
+            query, body = _query(request, route.query), None
+            if route.body is not None:
                 small_bytes = SMALL_STOP_BYTES if route.is_urgent else SMALL_BYTES
                 body = await _body(request, route.body, small_bytes)
             if isinstance(body, BatchBody):
@@ -176,17 +181,6 @@ class _Server:
     def _count(self, caller: Caller, calls: int) -> None:
         if wait_s := self._pace.wait_s(caller.name, calls):
             raise too_many('requests', wait_s)
-
-
-async def _open_batch(request: web.Request, route: Route, caller: Caller) -> BatchBody:
-    """Refuse an observer, unless the call is a batch of requests that anybody may make."""
-    if route.body is inputs.Batch:
-        with contextlib.suppress(ProblemError):
-            body: BatchBody = await _body(request, route.body)
-            if body.is_open_to_all:
-                return body
-    who = f'{caller.name} is an observer, who' if caller.name else 'sign in first: a visitor'
-    raise ProblemError('forbidden', f'{who} may read, and stop robots')
 
 
 def _if_match(request: web.Request, route: Route) -> tuple[str, ...]:

@@ -70,8 +70,9 @@ ROWS = (
             'the site is being evacuated; `muster evacuate --end` ends that',
             'Evacuate the site: robots leave their work and walk to the marked places.\n\n'
             'Each robot walks to a free place of `kind: evacuation` that needs no lift, or '
-            'else to a parking place. Anybody may start an evacuation, and only an operator can '
-            'end it. It needs a leader: to stop robots without one, use `muster estop`.',
+            'else to a parking place. Starting it needs no key, except over HTTP; only an '
+            'operator can end it. It needs a leader: to stop robots without one, use '
+            '`muster estop`.',
         ),
     ),
     _evacuation(

@@ -15,6 +15,7 @@ OPERATORS = 'operators.json'
 WEBHOOKS = 'webhooks.json'
 DEEDS = 'deeds.jsonl'
 REFUSALS = 'refusals.jsonl'
+SIGNED_OUT = 'signed_out'
 
 
 def own_folder() -> Path:

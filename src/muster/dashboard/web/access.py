@@ -19,21 +19,24 @@ import contextlib
 import hmac
 import ipaddress
 import re
+import secrets
 import socket
 import time
 from collections.abc import Callable
+from pathlib import Path
 from urllib.parse import urlsplit
 
 from aiohttp import web
 
 from muster.core.types import ConfigurationError
+from muster.dashboard.web.ended_sessions import EndedSessions
 from muster.dashboard.web.visitor import Visitor
 from muster.runtime.access.house_key import HouseKey
 from muster.runtime.access.operators import Operator, OperatorsFile, Right
 
 COOKIE = 'muster_operator'
-_BROUGHT = re.compile(r'([a-z0-9_-]*)\.([0-9]{1,12})\.([\w-]+)', re.ASCII)
-"""Name (empty: the owner), until when, and the seal on both."""
+_BROUGHT = re.compile(r'([a-z0-9_-]*)\.([0-9]{1,12})\.([0-9a-f]{32})([\w-]+)', re.ASCII)
+"""Name (empty: the owner), until when, the session, and the seal on these."""
 _OF_PROXIES = ('Forwarded', 'X-Forwarded-For')
 SIGNED_IN_S = 12 * 3600.0
 """[s] after which an operator signs in again: a shift."""
@@ -51,6 +54,7 @@ class Access:
     clock : [s] since the epoch.
     public_url : at which a reverse proxy shows the page. With one, nobody counts as sitting at
         this computer, because the proxy may.
+    ended : the folder of the sessions that were ended.
     """
 
     def __init__(
@@ -61,7 +65,9 @@ class Access:
         host: str = 'localhost',
         clock: Callable[[], float] = time.time,
         public_url: str = '',
+        ended: Path | None = None,
     ) -> None:
+        self._ended = EndedSessions(ended, SIGNED_IN_S)
         self._public_origin = _origin_of(public_url) if public_url else ''
         self._operators = operators
         self._key = key
@@ -82,8 +88,15 @@ class Access:
             name = self._operators.holder(token)
             if not name:
                 return ''
-        until = int(self._clock() + SIGNED_IN_S)
-        return f'{name}.{until}.{self._seal(name, until, self._operators.all().get(name))}'
+        until, session = int(self._clock() + SIGNED_IN_S), secrets.token_hex(16)
+        seal = self._seal(name, until, session, self._operators.all().get(name))
+        return f'{name}.{until}.{session}{seal}'
+
+    def sign_out(self, request: web.Request) -> None:
+        """End the session that a request belongs to, for every copy of its cookie."""
+        brought = _BROUGHT.fullmatch(request.cookies.get(COOKIE, ''))
+        if brought is not None and self.visitor(request).right is not None:
+            self._ended.add(brought.group(3))
 
     def reason_not_to_look(self, request: web.Request) -> str:
         """Why a request is not answered at all; empty when it is."""
@@ -117,22 +130,22 @@ class Access:
         brought = _BROUGHT.fullmatch(request.cookies.get(COOKIE, ''))
         if brought is None:
             return stranger
-        name, until, seal = brought.group(1), int(brought.group(2)), brought.group(3)
+        name, until, (session, seal) = brought[1], int(brought[2]), brought.group(3, 4)
         operator = None
         # Where the file is damaged everybody in it is a stranger, who may still stop robots.
         with contextlib.suppress(ConfigurationError):
             operator = self._operators.all().get(name) if name else None
         is_known = operator is not None or not name
-        is_sealed = hmac.compare_digest(seal, self._seal(name, until, operator))
-        if not is_known or not is_sealed or until < self._clock():
+        is_sealed = hmac.compare_digest(seal, self._seal(name, until, session, operator))
+        if not is_known or not is_sealed or until < self._clock() or session in self._ended:
             return stranger
         if operator is None:
             return Visitor(self._owner, Right.OPERATOR, is_here)
         return Visitor(name, operator.right, is_here)
 
-    def _seal(self, name: str, until: int, operator: Operator | None) -> str:
+    def _seal(self, name: str, until: int, session: str, operator: Operator | None) -> str:
         """Another one once the operator has another token."""
-        return self._key.seal(f'{name} {until} {operator.digest if operator else ""}')
+        return self._key.seal(f'{name} {until} {session} {operator.digest if operator else ""}')
 
 
 def reason_not_to_stop(visitor: Visitor) -> str:

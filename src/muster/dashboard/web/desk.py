@@ -75,6 +75,7 @@ class Desk:
         return response
 
     async def sign_out(self, request: web.Request) -> web.StreamResponse:
+        self._access.sign_out(request)
         response = answer({})
         response.del_cookie(COOKIE)
         return response

@@ -38,6 +38,8 @@ from muster.dashboard.web.visitor import VISITOR
 PAGE = Path(__file__).parent / 'page'
 HEARTBEAT_S = 10.0
 """[s] after which a browser that has gone without a word is noticed."""
+SESSION_S = 0.2
+"""[s] between two checks that whoever listens still has the same rights."""
 Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
 
 _HEADERS = {
@@ -169,6 +171,7 @@ class _Server:
         telling = asyncio.create_task(
             self._audience.attend(socket.send_str) if is_shown else asyncio.sleep(0)
         )
+        watching = asyncio.create_task(self._end_with_session(request, socket, telling))
         try:
             async for message in socket:
                 if message.type is WSMsgType.ERROR:
@@ -176,8 +179,18 @@ class _Server:
         finally:
             self._sockets.discard(socket)
             telling.cancel()
-            await asyncio.gather(telling, return_exceptions=True)
+            watching.cancel()
+            await asyncio.gather(telling, watching, return_exceptions=True)
         return socket
+
+    async def _end_with_session(
+        self, request: web.Request, socket: web.WebSocketResponse, telling: asyncio.Task[None]
+    ) -> None:
+        """The browser then connects again, and is told what it may still do."""
+        while self._access.visitor(request) == request[VISITOR]:
+            await asyncio.sleep(SESSION_S)
+        telling.cancel()
+        await socket.close()
 
     async def task(self, request: web.Request) -> web.StreamResponse:
         """What is asked for with a task, and why it is where it is. All robots are asked for that,

@@ -102,16 +102,17 @@ connect({
   message(message) {
     if ('may_not_act' in message) {
       // The server was updated meanwhile: so must this page be.
-      if (version && version !== message.version) location.reload();
+      // Or the session has ended: then nothing stays that it alone could see or press.
+      if (version && (version !== message.version || steering.who !== message.who)) location.reload();
       version = message.version;
       steering.mayNot = message.may_not_act;
       steering.who = message.who;
       editFile.hidden = Boolean(steering.mayNot);
       identity.show(message.who, message.may_not_view);
-      for (const id of ['new-task', 'go-on', 'pause', 'resume', 'end-evacuation']) {
+      for (const id of ['new-task', 'go-on', 'pause', 'resume', 'evacuate', 'end-evacuation']) {
         byId(id).disabled = Boolean(steering.mayNot);
       }
-      for (const id of ['stop-all', 'evacuate']) byId(id).disabled = Boolean(message.may_not_stop);
+      byId('stop-all').disabled = Boolean(message.may_not_stop);
       byId('new-task').title = steering.mayNot || 'New task (N)';
     } else {
       team.take(message);

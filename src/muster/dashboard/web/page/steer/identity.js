@@ -74,9 +74,10 @@ export class Identity {
   }
 
   async #signOut() {
-    const text = 'The page goes on showing the team.';
+    const text = 'On the computer that serves it, the page goes on showing the team.';
     if (!(await confirm(`Sign out ${this.#name}?`, text, 'Sign out'))) return;
-    await post('sign-out', {});
-    location.reload();
+    const { error, unknown } = await post('sign-out', {});
+    if (error || unknown) tell(`You may still be signed in: ${error ?? 'the server does not answer'}.`, { isRefusal: true });
+    else location.reload();
   }
 }
