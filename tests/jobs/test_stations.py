@@ -229,3 +229,14 @@ def test_a_station_counts_a_load_that_an_ended_task_leaves_on_it(tmp_path, squad
         assert counts() == [0, 1]
         plant.client.remove_load('part')
         assert counts() == [0, 0]
+
+
+def test_a_source_between_two_loads_is_no_incident_until_it_stays_empty(tmp_path):
+    stations = RACK | {'conveyor': {'reported': True}}
+    with Plant(tmp_path, 'a', {}, stations=stations) as plant:
+        plant.client.report_station('conveyor', 'empty')
+        plant.client.submit('carry_parcel', ['conveyor', 'rack'])
+        plant.run(100)
+        assert not plant.client.incidents()
+        plant.run(30)
+        assert [one.subject for one in plant.client.incidents()] == ['conveyor']

@@ -50,6 +50,8 @@ MOST_NEEDS = 3
 """Loads that an alert names for one station."""
 COMMAND_S = 300.0
 """[s] for which a command may run without an alert, if its step states no `duration_s`."""
+SUPPLY_S = 120.0
+"""[s] for which a source may report `empty` without an alert: it may be between two loads."""
 
 
 def station_statuses(ledger: Ledger, config: CoordinatorConfig) -> tuple[StationStatus, ...]:
@@ -161,11 +163,26 @@ class StationAlerts:
         """Return a line for each cause that has lasted, at a work time and a team time."""
         found = {line.subject: line for line in _causes(ledger, at)}
         self._since = {subject: self._since.get(subject, now) for subject in found}
+        sources = _awaited_sources(ledger) if found else ()
         return [
             line
             for subject, line in found.items()
-            if line.code == OUTCOME_UNKNOWN or now - self._since[subject] >= alert_s
+            if line.code == OUTCOME_UNKNOWN
+            or now - self._since[subject] >= max(alert_s, SUPPLY_S * (subject.name in sources))
         ]
+
+
+def _awaited_sources(ledger: Ledger) -> set[str]:
+    """The stations and groups whose equipment is sound, and only has no load yet."""
+    waits = (wait for _, wait, _ in ledger.job_records.waits() if wait.kind is WaitKind.STATION)
+    configs, stations = ledger.station_configs(), ledger.stations
+    return {
+        name
+        for name in {wait.blocked_by for wait in waits if wait.detail == 'empty'}
+        for members in ([stations[x] for x in members_of(name, configs)],)
+        if all(x.config.is_reported and not (x.misses or x.open_command) for x in members)
+        and all(x.state == 'empty' for x in members)
+    }
 
 
 def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
