@@ -12,7 +12,7 @@ The status is 409 while the robot may not be driven, also for a moment after `ta
 from __future__ import annotations
 
 from muster.core import types
-from muster.core.operations.row import Cli, Http, Operation, Role, Ros
+from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
 
 _ROUTE = Http(
     'POST',
@@ -25,12 +25,26 @@ _OPTIONS = {'help_id': ('--id', 'ID', 'Refuse if the open request has another id
 _HELPING = 'you are helping {robot}'
 
 
+def _may_resume(request: types.AnswerHelp, team: Team) -> str:
+    """A robot that is given back under a stop would walk off at the release, unattended."""
+    robot, duty = request.robot, team.ledger.duty
+    stops = [one for one in duty.stops.open.values() if one.holds(robot)] if duty.stops else []
+    if not stops or duty.control_of(robot) is None:
+        return ''
+    whom = robot if any(one.is_by_name for one in stops) else '--all'
+    return (
+        f'{robot} is under an emergency stop, so it cannot resume; release that first with '
+        f'`muster estop {whom} --release`'
+    )
+
+
 def _answer(action: types.HelpAction, said: str, text: str, words: str = '') -> Operation:
     return Operation(
         f'help_{action}',
         types.AnswerHelp,
         Role.OPERATOR,
         fixed={'action': action},
+        check=_may_resume if action in ('retry', 'skip') else None,
         command='AnswerHelp',
         ros=Ros('ANSWER_HELP', robot='robot', action='spec.kind', help_id='task_id'),
         http=_ROUTE,
