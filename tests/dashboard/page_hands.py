@@ -39,11 +39,11 @@ def assert_accessible(page: Any) -> None:
 
 
 @contextmanager
-def open_browser() -> Iterator[Any]:
+def open_browser(program: object = None) -> Iterator[Any]:
     with playwright.sync_playwright() as tools:
         # Chromium has no sandbox for root.
         arguments = ['--no-sandbox'] if os.geteuid() == 0 else []
-        browser = tools.chromium.launch(executable_path=CHROMIUM, args=arguments)
+        browser = tools.chromium.launch(executable_path=program or CHROMIUM, args=arguments)
         yield browser
         browser.close()
 

@@ -7,7 +7,7 @@ import contextlib
 
 import pytest
 
-from muster.client import OutcomeUnknownError
+from muster.client import OutcomeUnknownError, RefusedError
 from muster.client.incidents import incidents_of
 from muster.dashboard.banners import banners_of
 from muster.testing import VirtualTeam
@@ -163,3 +163,27 @@ def test_a_missed_release_does_not_leave_a_fallen_robot_stopped(watched):
     watched.team.run(10.0)
     watched.observer.onsets = told
     assert watched.banners(0.0).keys() == {'fall'}
+
+
+@pytest.mark.parametrize('robots', [(), ('g1_2',)])
+def test_a_taken_robot_is_not_given_back_under_a_stop(watched, robots):
+    client = watched.client
+    client.perform('take_control', robot='g1_2')
+    client.estop(*robots)
+    with pytest.raises(RefusedError, match='emergency stop'):
+        client.answer_help('g1_2', 'retry')
+    client.release_estop(*robots)
+    watched.team.run(1.0)
+    client.answer_help('g1_2', 'retry')
+    watched.team.run(1.0)
+    assert not client.status().help
+
+
+def test_the_incidents_of_a_lost_leader_stay_as_they_were_and_are_stale(watched):
+    watched.client.evacuate()
+    watched.client.estop()
+    watched.banners(20.0)
+    watched.lose_majority()
+    watched.banners(20.0)
+    found = {x.cause: x.is_stale for x in incidents_of(watched.observer)}
+    assert found == {'team_stopped': True, 'no_leader': False}

@@ -14,6 +14,7 @@ from rclpy.qos import DurabilityPolicy
 from rclpy.serialization import serialize_message
 from visualization_msgs.msg import Marker
 
+from muster.core.coordinator.base.views import Controls
 from muster.core.types import TaskState
 from muster.dashboard.markers import MarkerStream, markers_of
 from muster.dashboard.recording.listener import TOLD
@@ -73,7 +74,7 @@ def test_what_is_wrong_with_a_robot_is_written_above_it(story: Story) -> None:
 def test_a_closed_lane_is_drawn_as_such_until_it_is_open(story: Story) -> None:
     way_open, closed = markers(story)['lanes']
     assert (len(way_open.points), closed.action) == (2 * 33, Marker.DELETE)
-    story.team.say('lane_closed', detail='middle_west to north_west')
+    story.team.controls = Controls(closed_lanes=(('middle_west', 'north_west'),))
     way_open, closed = markers(story)['lanes']
     assert (len(way_open.points), len(closed.points)) == (2 * 32, 2)
     assert closed.action == Marker.ADD

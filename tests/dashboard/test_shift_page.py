@@ -16,6 +16,7 @@ from urllib.request import urlopen
 import pytest
 from msgspec.structs import replace
 
+from muster.core.coordinator.base.views import Controls
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, Severity, Stop, TaskSpec, TaskState
@@ -64,9 +65,8 @@ def waiting_tasks(stage):
         team.change(name, pose=WORLD.pose_of('station_2'))
     team.change('g1_1', task_id='task_0001', schedule=('task_0002',))
     team.say(ENDS_EXPECTED, Severity.DEBUG, data={'ends': {'task_0001': 1040, 'task_0002': 1300}})
-    for ends in WORLD.roadmap().lanes:
-        if 'pick_north' in ends:
-            team.say('lane_closed', Severity.WARNING, detail=' to '.join(ends))
+    closed = (ends for ends in WORLD.roadmap().lanes if 'pick_north' in ends)
+    team.controls = Controls(closed_lanes=tuple(sorted(closed)))
     team._live = lambda name, seconds: None  # the robots stay as they are
     show.go_on()
     return show
@@ -128,9 +128,7 @@ def test_tasks_say_why_they_wait_and_when_they_should_end(page, stage):
     expect(row[100]).to_contain_text('confirmation')
     row[2].click()
     expect(page.locator('#details .facts')).to_contain_text('21:40')
-    for ends in WORLD.roadmap().lanes:
-        if 'pick_north' in ends:
-            show.team.say('lane_opened', detail=' to '.join(ends))
+    show.team.controls = Controls()
     show.team.say(ENDS_EXPECTED, Severity.DEBUG, data={'ends': {}})
     show.go_on()
     expect(page.locator('#details .facts')).not_to_contain_text('21:40')

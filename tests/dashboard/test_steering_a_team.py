@@ -64,11 +64,11 @@ Serve = Callable[[int], AbstractContextManager[str]]
 
 
 @pytest.fixture
-def serve(tmp_path: Path) -> Iterator[Serve]:
+def serve(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Serve]:
     """Serves the page of a team that is at work, at a port, 0 for any; gives its address with what
     signs in."""
     (tmp_path / 'hall.yaml').write_text(HALL)
-    (tmp_path / 'trio.yaml').write_text(TRIO)
+    (tmp_path / 'trio.yaml').write_text(getattr(request, 'param', TRIO))
     environment = {
         **os.environ,
         **dict.fromkeys(('XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME'), str(tmp_path)),
@@ -262,3 +262,26 @@ def test_an_operator_changes_the_site_and_helps_a_robot(serve: Serve) -> None:
         page.locator('.chip', has_text='Done').click()
         page.locator('.task-row', has_text='inspect').click()
         expect(page.locator('.result img')).not_to_have_js_property('naturalWidth', 0)
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize(
+    'serve', [TRIO.replace(', tier: kinematic', '', 1)], indirect=True, ids=['r1']
+)
+def test_a_real_fall_is_shown_at_both_sizes_also_under_a_stop(serve: Serve) -> None:
+    expect.set_options(timeout=PATIENCE_MS)
+    with open_browser() as browser, serve(0) as address:
+        pages = [browser.new_page(viewport={'width': x, 'height': 720}) for x in (1280, 390)]
+        for page in pages:
+            page.set_default_timeout(PATIENCE_MS)
+            page.goto(address)
+        pages[0].locator('#tab-robots').click()
+        pages[0].locator('.robot-row', has_text='r1').click()
+        pages[0].get_by_label('Break something').select_option('torque_loss')
+        pages[0].locator('#confirm .primary').click()
+        for page in pages:
+            expect(page.locator('.banner[data-kind=fall]')).to_contain_text('r1')
+        pages[1].locator('#stop-all').click()
+        for page in pages:
+            expect(page.locator('.banner[data-kind=stop]:not(.unconfirmed)')).to_be_in_viewport()
+            expect(page.locator('.banner[data-kind=fall]:not(.stale)')).to_be_in_viewport()

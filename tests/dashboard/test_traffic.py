@@ -5,12 +5,14 @@
 
 import math
 import pickle
+import time
 from types import SimpleNamespace
 
 import msgspec
 import pytest
 from builtin_interfaces.msg import Time
 from diagnostic_msgs.msg import DiagnosticArray
+from msgspec.structs import replace
 from muster_msgs.msg import RobotStatus
 from rclpy.serialization import serialize_message
 
@@ -22,6 +24,7 @@ from muster.dashboard.recording.history import Historian
 from muster.dashboard.recording.mcap_file import Said
 from muster.dashboard.report.page import page
 from muster.dashboard.report.traffic import traffic_of
+from muster.dashboard.server.traffic_file import TrafficFile
 from muster.dashboard.traffic.meter import TrafficMeter
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
@@ -240,3 +243,27 @@ def test_a_pose_record_has_a_numeric_battery_also_when_it_is_unknown():
     assert math.isnan(battery_of(pose_data(view)))
     view.battery = 0.25
     assert battery_of(pose_data(view)) == 0.25
+
+
+@pytest.mark.parametrize(
+    ('gap_s', 'is_same_team', 'is_kept'),
+    [(60, True, True), (3700, True, False), (60, False, False)],
+)
+def test_the_last_hour_outlasts_the_server(tmp_path, monkeypatch, gap_s, is_same_team, is_kept):
+    team, document = InventedTeam(SITE, robots=3), TeamDocument(lambda name: Floor(TEAM, SITE))
+    file = TrafficFile(tmp_path, '0')
+    for _ in range(90):
+        team.step(1.0)
+        while team.records:
+            document.hear(team.records.popleft())
+        document.write(team)
+        file.follow(team, document.meter)
+    file.follow(team, document.meter, is_last=True)
+    before, later = document.meter.summary(), time.time() + gap_s
+    monkeypatch.setattr(time, 'time', lambda: later)
+    team.team = replace(team.team, commit_index=95 if is_same_team else 3)
+    document = TeamDocument(lambda name: Floor(TEAM, SITE))
+    document.write(team)
+    TrafficFile(tmp_path, '0').follow(team, document.meter)
+    assert before.done and (document.meter.summary() == before) == is_kept
+    assert is_kept or not document.meter.summary().done

@@ -83,6 +83,8 @@ class Incident(msgspec.Struct, frozen=True, kw_only=True):
     """How often it has come back soon after it had ended."""
     is_acknowledged: bool = False
     """It has alerts, and all of them are acknowledged."""
+    is_stale: bool = False
+    """Only a leader or a robot that is no longer heard has told of it, so it may have ended."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -160,7 +162,7 @@ def _silent(alerts: Iterable[Alert], state: TeamState) -> set[RobotId]:
 
 def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     controls, members = state.controls, state.team.robots if state.team else ()
-    reasons = {name: x.unfit_reason for name, x in state.current_members.items() if x.is_alive}
+    reasons = {x.robot: x.unfit_reason for x in members if x.robot and x.is_alive}
     reasons |= {name: x.unfit_reason for name, x in state.current_robots.items()}
     reasons = {name: x for name, x in reasons.items() if x != WITNESS}
     found = {('silent', name): '' for name in _silent(alerts, state)}
@@ -305,8 +307,15 @@ def _incident(
         since=min(filter(None, starts), default=0.0),
         view_of=_view_of(root, alerts, state),
         returns=returns,
+        is_stale=_is_stale(root, state),
         is_acknowledged=bool(alerts) and all(one.is_acknowledged for one in alerts),
     )
+
+
+def _is_stale(root: _Sign, state: TeamState) -> bool:
+    if root.alert is None or root.alert.code in OF_THE_LEADER:
+        return not (state.is_led or (root.alert is None and state.hears(root.subject)))
+    return state.sight == 'silent'
 
 
 def _tells_of(alert: Alert, state: _Sign, subject: str) -> bool:

@@ -212,7 +212,7 @@ def _evacuation(state: TeamState) -> Iterator[Banner]:
             kind='evacuation',
             title='EVACUATION',
             headline='The site is being evacuated.',
-            text='Robots go to the marked places.' if state.is_led else unled,
+            text='Robots that can move go to the marked places.' if state.is_led else unled,
             way_back='When the site is safe, end the evacuation.',
             by=by,
             since=since,

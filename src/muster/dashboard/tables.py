@@ -198,13 +198,13 @@ def stop_name(stop: Stop) -> str:
 
 def waited(task: Task, now: float) -> str:
     """From submission to the start of the attempt that counts, or until now."""
-    started = _start(task)
+    started = task.work_began_at
     return _seconds((started or task.ended_at or now) - task.submitted_at)
 
 
 def took(task: Task, now: float) -> str:
     """From the start of the attempt that counts to its end, or until now."""
-    started = _start(task)
+    started = task.work_began_at
     return _seconds((task.ended_at or now) - started) if started else ''
 
 
@@ -212,7 +212,7 @@ def why(task: Task) -> str:
     """Why this robot; for tasks that nobody has or that went wrong, what happened last."""
     if task.trouble and task.is_held:
         return f'is being stopped: {task.trouble}'
-    if task.is_interrupted:
+    if task.is_interrupted and not task.state.is_final:
         return 'interrupted; see `muster interrupt --resume`'
     if task.state is TaskState.EXECUTING and task.progress is not None:
         waits = ': waits for `muster confirm`' if awaits_confirmation(task) else ''
@@ -302,12 +302,6 @@ def _battery(share: float) -> Text:
 
 def _fitness(is_fit: bool, reason: str) -> Text:
     return Text('yes', style='green') if is_fit else Text(reason or 'no', style='bold red')
-
-
-def _start(task: Task) -> float:
-    """An attempt that was over before its start was written has none: then the award is the
-    start."""
-    return task.started_at or (task.awarded_at if task.state is TaskState.DONE else 0.0)
 
 
 def _seconds(duration: float) -> str:

@@ -178,6 +178,11 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """Likewise, the commands that have ended after it: each with its result, or None if unsent."""
 
     @property
+    def work_began_at(self) -> float:
+        """[s] team time; 0 if it has not. A short task may end before its start is recorded."""
+        return self.started_at or (self.ended_at if self.state is TaskState.DONE else 0.0)
+
+    @property
     def revision(self) -> str:
         """Identifies what is asked for, including a change that waits for robots to stop."""
         return revision_of(self.amended or self.spec)

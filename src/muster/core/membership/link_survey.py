@@ -106,7 +106,7 @@ class LinkSurvey:
         if probe.survey != self.name or probe.sender not in self._peers:
             return
         link = self._heard.setdefault(probe.sender, _Heard(probe, now))
-        link.observer.silence_s = max(link.observer.silence_s, now - link.at - probe.period_s)
+        link.silence_s = max(link.silence_s, now - link.at - probe.period_s)
         link.newest, link.at, link.is_returned = probe, now, False
         link.numbers.add(probe.number)
         if self._me in probe.heard:
@@ -119,6 +119,6 @@ class LinkSurvey:
         for peer, link in self._heard.items():
             sent, trips = max(link.numbers) - min(link.numbers) + 1, sorted(link.round_trips)
             usual, slow = (trips[int(len(trips) * at)] if trips else None for at in (0.5, 0.95))
-            silence_s = max(link.observer.silence_s, now - link.at - link.newest.period_s)
+            silence_s = max(link.silence_s, now - link.at - link.newest.period_s)
             links[peer] = LinkFigures(sent, sent - len(link.numbers), usual, slow, silence_s)
         return SurveyResult(self.name, self._me, links, platform)

@@ -75,7 +75,7 @@ class TaskHistograms:
             if before is not None and before.state.is_final:
                 self._tasks[task.id] = before  # A new leader's first list may lag.
             elif task.state is TaskState.DONE and task.ended_at >= self._since:
-                took_s = task.ended_at - (task.started_at or task.awarded_at or task.ended_at)
+                took_s = task.ended_at - (task.work_began_at or task.ended_at)
                 self._duration.labels(self._kind(task)).observe(max(took_s, 0.0))
 
     def take_robots(

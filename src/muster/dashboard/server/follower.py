@@ -11,6 +11,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 from visualization_msgs.msg import MarkerArray
@@ -29,6 +30,7 @@ from muster.dashboard.server.incident_topic import IncidentTopic, has_messages
 from muster.dashboard.server.past_events import recall_events
 from muster.dashboard.server.site_follower import SiteFollower
 from muster.dashboard.server.site_watch import SiteWatch
+from muster.dashboard.server.traffic_file import TrafficFile
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
@@ -59,6 +61,7 @@ class Follower:
     ----------
     floor_of : the floor of a team, by the team's name; None when it is not known.
     on_markers : takes the markers instead of their topic, while nobody else publishes there.
+    folder : in which the traffic of the last hour outlasts the server.
     """
 
     def __init__(
@@ -66,7 +69,10 @@ class Follower:
         audience: Audience,
         floor_of: Callable[[str], Floor | None],
         on_markers: Callable[[MarkerArray], None] | None = None,
+        folder: Path | None = None,
     ) -> None:
+        self._folder = folder
+        self._traffic_file: TrafficFile | None = None
         self._on_markers = on_markers
         self._audience = audience
         self._floor_of = floor_of
@@ -96,12 +102,15 @@ class Follower:
         finally:
             fetching.cancel()
             await self.transport.close()
+            if self._traffic_file is not None and self._link is not None:
+                self._traffic_file.follow(self._link.observer, self._document.meter, is_last=True)
 
     # On the transport's thread
 
     def connected(self, link: TeamLink) -> None:
         self._link = link
         self._document = TeamDocument(self._floor_of)
+        self._traffic_file = TrafficFile(self._folder, link.domain) if self._folder else None
         link.observer.hear_records(self._document.hear)
         link.observer.hear_records(self._hear)
         node = link.session.node
@@ -184,6 +193,8 @@ class Follower:
                 document.hear_world(heard.team.team, world, sites.former_names if sites else {})
         document.hear_models(heard.models.models())
         shown = document.write(heard, survey.queues)
+        if self._traffic_file is not None:
+            self._traffic_file.follow(heard, document.meter)
         is_drawn = self._is_drawn(link)
         self._site_watch.listen(bool(self._audience.size) or is_drawn)
         shown = self._site_watch.add_to(shown, survey.resources)
@@ -195,7 +206,7 @@ class Follower:
         else:
             self._metrics.loads = None
         if self._was_led:
-            self._metrics.update(heard, document.waited_s, document.capacities)
+            self._metrics.update(heard, document.meter.waited_s, document.capacities)
         self._parcels.listen_to(document.parcel_watchers() if self._audience.size else [])
         if is_drawn:
             self._draw(shown)

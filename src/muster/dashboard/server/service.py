@@ -25,7 +25,14 @@ from muster.dashboard.output import echo, print_json
 from muster.dashboard.server.address import is_loopback, shown_address
 from muster.dashboard.server.certificate import Certificate
 from muster.dashboard.server.follower import Follower
-from muster.dashboard.server.own_folder import DEEDS, OPERATORS, REFUSALS, WEBHOOKS, own_folder
+from muster.dashboard.server.own_folder import (
+    DEEDS,
+    OPERATORS,
+    REFUSALS,
+    SIGNED_OUT,
+    WEBHOOKS,
+    own_folder,
+)
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.blame import LOGGER
@@ -81,14 +88,18 @@ async def serve(
     address = address_watch(os.environ)
     sys.setswitchinterval(SWITCH_S)
     audience = Audience()
-    follower = Follower(audience, lambda team: given or _floor_here(team) or shipped_floor(team))
     folder = own_folder()
+    follower = Follower(
+        audience, lambda team: given or _floor_here(team) or shipped_floor(team), folder=folder
+    )
     operators = OperatorsFile(folder / OPERATORS)
     operators.all()
     webhooks = WebhooksFile(folder / WEBHOOKS)
     webhooks.all()
     key = house_key(folder)
-    access = Access(operators, key, account(), host, public_url=public_url)
+    access = Access(
+        operators, key, account(), host, public_url=public_url, ended=folder / SIGNED_OUT
+    )
     deeds = _deeds(folder)
     tokens = Tokens(operators, key, account())
     app = application(audience, follower, access, deeds, tokens)

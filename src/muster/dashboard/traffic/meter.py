@@ -9,7 +9,7 @@ import math
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from muster.core.types import RobotId, TaskId
 from muster.dashboard.traffic.causes import Cause, Classifier, TaskLookup, Waiting
@@ -68,6 +68,21 @@ def _merged(buckets: list[_Bucket]) -> _Bucket:
     )
 
 
+class _SavedBucket(NamedTuple):
+    done: list[tuple[str, float]]
+    active_s: list[tuple[str, float]]
+    waits: list[tuple[tuple[str, Cause, str], float]]
+    cells: list[tuple[tuple[str, int, int], float]]
+
+
+class Measured(NamedTuple):
+    """The sums of a rolling meter, in a form that JSON can hold."""
+
+    buckets: list[_SavedBucket]
+    span_s: float
+    cell_m: float
+
+
 @dataclass
 class _Track:
     """One robot at its latest status."""
@@ -120,6 +135,24 @@ class TrafficMeter:
         """Go on in another version of the site; what has been measured stays."""
         self._classifier = Classifier(world, self._task_of)
         self._levels = tuple(world.levels) if world is not None else ()
+
+    def measured(self) -> Measured:
+        """What another meter needs to go on."""
+        buckets = [
+            _SavedBucket(*([*x.items()] for x in vars(one).values())) for one in self._buckets
+        ]
+        return Measured(buckets, self._elapsed_s - self._start_s, self._cell_m)
+
+    def go_on_from(self, earlier: Measured, gap_s: float) -> None:
+        """Take the figures of an earlier meter instead, as far as they are of the last hour."""
+        old = max(math.ceil((earlier.span_s + gap_s) / BUCKET_S) - BUCKETS, 0)
+        if kept := earlier.buckets[old:]:
+            self._buckets = [
+                _Bucket(_added(x.done), _added(x.active_s), _added(x.waits), _added(x.cells))
+                for x in kept
+            ]
+            self._start_s, self._elapsed_s = 0.0, earlier.span_s - old * BUCKET_S
+            self._cell_m, self._tracks = earlier.cell_m, {}
 
     def add_done(self, task_id: TaskId, robot: RobotId) -> None:
         """Count a finished task, once however many leaders report it."""

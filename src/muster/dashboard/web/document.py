@@ -71,6 +71,7 @@ from muster.dashboard.banners import banners_of
 from muster.dashboard.recorder import ledger_entry
 from muster.dashboard.stations import station_rows
 from muster.dashboard.traffic.causes import Queues
+from muster.dashboard.traffic.meter import TrafficMeter
 from muster.dashboard.web.event_list import EventList
 from muster.dashboard.web.floor import Floor, Way, stops_ahead
 from muster.dashboard.web.merge_patch import Document
@@ -179,9 +180,9 @@ class TeamDocument:
         self._robot_rows: Document = {}
 
     @property
-    def waited_s(self) -> Mapping[str, float]:
-        """[s] that robots have waited so far, by cause."""
-        return self._traffic.meter.waited_s
+    def meter(self) -> TrafficMeter:
+        """That of the traffic. It is replaced when another team is heard."""
+        return self._traffic.meter
 
     @property
     def capacities(self) -> Mapping[RobotId, float]:

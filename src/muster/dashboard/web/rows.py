@@ -52,7 +52,7 @@ from muster.ros.base.diagnostics import judge
 _OF_HELP = ('id', 'robot', 'task_id', 'cause', 'reason', 'step', 'asked_at', 'helper')
 _OF_INCIDENT = (
     *('id', 'title', 'priority', 'subject', 'subject_kind', 'place', 'since', 'next_step'),
-    *('view_of', 'is_acknowledged'),
+    *('view_of', 'is_acknowledged', 'is_stale'),
 )
 _ALERT_SEVERITY = (Severity.INFO, Severity.WARNING, Severity.ERROR)
 """By the level of the alert."""
@@ -246,7 +246,7 @@ def task_row(task: Task) -> Document:
         'awaits_confirmation': awaits_confirmation(task),
         'is_interrupted': task.is_interrupted and not task.state.is_final,
         'awarded': round(task.awarded_at, 1),
-        'started': round(task.started_at, 1),
+        'started': round(task.work_began_at, 1),
         'ended': round(task.ended_at, 1),
     }
     return {

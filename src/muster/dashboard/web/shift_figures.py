@@ -43,12 +43,11 @@ class EndedTask:
 
     @classmethod
     def of(cls, task: Task) -> EndedTask:
-        is_done = task.state is TaskState.DONE  # a short task may end before its start is recorded
         return cls(
             task.state,
             task.crew or ((task.robot,) if task.robot else ()),
             max(task.submitted_at, task.spec.earliest_start_s),
-            task.started_at or (task.awarded_at if is_done else 0.0),
+            task.work_began_at,
             task.ended_at,
             _cause(task) if task.state is TaskState.FAILED else '',
             task.id,

@@ -59,7 +59,9 @@ class Guest:
         moves = director.scenario.loads
         self._injector = link.find_simulator() if director.scenario.faults or moves else None
         self._loads = SimulatedLoads(link.session.node, moves) if moves else None
-        self._time = SimulatedTime(link.session, SILENT_S) if director.scenario.faults else link
+        self._time = (
+            SimulatedTime(link.session, SILENT_S) if director.scenario.faults else link.observer
+        )
         self._began_at = self._time.now
         self._killed: dict[RobotId, int] = {}
         """Incarnations that are over, though the leader may not know yet, or be one of them."""

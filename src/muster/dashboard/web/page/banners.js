@@ -79,7 +79,7 @@ function banner(kind, sign, choose) {
   const ending = WAYS_BACK[/** @type {'stop'} */ (kind)];
   const node = element(
     'div.banner',
-    { 'data-kind': kind, hidden: true },
+    { 'data-kind': kind, hidden: true, tabindex: 0 },
     icon(sign),
     element('p', { role: 'alert' }, headline, ' ', text),
     element('p.way-back', {}, origin, ' ', wayBack),

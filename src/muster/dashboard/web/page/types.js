@@ -154,6 +154,7 @@
  * @property {string} next_step
  * @property {string} view_of the cut-off robot that alone reports it
  * @property {boolean} is_acknowledged
+ * @property {boolean} is_stale
  * @property {Remedy[]} remedies
  * @property {string[]} alerts their ids
  *

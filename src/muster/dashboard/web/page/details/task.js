@@ -26,6 +26,7 @@ export function taskDetails(team, id, steering) {
   const sign = icon();
   const told = facts({
     state: 'state',
+    reason: '+because',
     waits: '+waits for',
     end: '+should end',
     crew: 'robot',
@@ -170,6 +171,7 @@ export function taskDetails(team, id, steering) {
       const [waits, end] = [waitsFor(id, team.now), expectedEnd(id, team.now)];
       told.set({
         state: stateOf(task),
+        reason: isOpen(task) || task.state === 'DONE' ? '' : (task.why ?? ''),
         waits,
         end: end && `${end}, at ${moment(Math.max(team.now.ends[id], now), now)}`,
         crew: (task.crew ?? []).join(', '),
@@ -181,7 +183,7 @@ export function taskDetails(team, id, steering) {
         backup: task.backup ?? '',
         attempt: (task.attempt ?? 1) > 1 ? (task.attempt ?? '') : '',
         requester: task.requester ?? '',
-        ended: task.ended ? `${clock(task.ended)}, took ${age(task, now)}` : '',
+        ended: task.ended ? `${clock(task.ended)}, ${task.started ? 'took' : 'had waited'} ${age(task, now)}` : '',
         named: task.for_robot ?? '',
         labels: (task.labels ?? []).join(', '),
       });
@@ -211,7 +213,8 @@ export function taskDetails(team, id, steering) {
 
 /** @param {Task} task @param {number} now */
 function deadline(task, now) {
+  if (!isOpen(task) && task.state !== 'DONE') return `${moment(task.deadline ?? 0, now)}, not met`;
   const left = (task.deadline ?? 0) - (task.ended ?? now);
-  const words = left < 0 ? `missed by ${duration(-left)}` : task.ended ? 'met' : `in ${duration(left)}`;
+  const words = left < 0 ? `missed by ${duration(-left)}` : isOpen(task) ? `in ${duration(left)}` : 'met';
   return task.is_soft ? `${words} (soft)` : words;
 }

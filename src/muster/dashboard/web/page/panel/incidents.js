@@ -59,10 +59,10 @@ export function incidentList(team, choose, steering) {
 
   /** @param {Incident} one @param {[string, Alert][]} alerts @param {boolean} isOpen */
   function card(one, alerts, isOpen) {
-    const facts = [`${one.priority} priority`, one.place, one.since && `since ${clock(one.since)}`, one.view_of && `only in the view of ${one.view_of}`];
+    const facts = [one.is_stale && 'as last heard', `${one.priority} priority`, one.place, one.since && `since ${clock(one.since)}`, one.view_of && `only in the view of ${one.view_of}`];
     return element(
-      `div.alert.${SIGNS[one.priority]}`,
-      {},
+      `div.alert.${SIGNS[one.priority]}${one.is_stale ? '.stale' : ''}`,
+      { tabindex: 0 },
       icon(SIGNS[one.priority]),
       element('p', {}, headline(one), ` ${facts.filter(Boolean).join(' · ')}`),
       element('p.advice', {}, ...prose(one.next_step)),

@@ -97,7 +97,7 @@ export function progress(id, { tasks, robots }) {
  * @param {number} now
  */
 export function age(task, now) {
-  const begin = task.started ?? (task.state === 'DONE' ? task.awarded : undefined) ?? task.submitted;
+  const begin = task.started ?? task.submitted;
   return duration((task.ended ?? now) - begin);
 }
 

@@ -10,6 +10,7 @@ import { post } from '../steer/post.js';
 
 const MOST_LINES = 200;
 const UNKNOWN = 'No answer has come. The list of versions shows whether the site has changed.';
+const LARGE_SITE_MS = 300000;
 
 /** @param {string} title @param {string[]} lines */
 function section(title, lines, look = '') {
@@ -41,7 +42,7 @@ export async function review(title, act, wanted) {
   dialog.showModal();
   const closed = new Promise((resolve) => dialog.addEventListener('close', () => resolve(false), { once: true }));
   const route = wanted.version ? 'api/v1/site/rollback' : 'api/v1/site';
-  const checked = await Promise.race([closed, post(route, { ...wanted, dry_run: true })]);
+  const checked = await Promise.race([closed, post(route, { ...wanted, dry_run: true }, AbortSignal.timeout(LARGE_SITE_MS))]);
   if (!checked) return false;
   if (!checked.differences) {
     say(checked.error ?? 'No answer has come. Nothing has changed.', '.said.refused');
@@ -60,7 +61,7 @@ export async function review(title, act, wanted) {
   back.focus();
   say('The team is switching …');
   // Against the version that was shown, so that nobody else's change is undone unseen.
-  const { error = UNKNOWN, version, is_applied } = await post(route, { ...wanted, base: checked.version });
+  const { error = UNKNOWN, version, is_applied } = await post(route, { ...wanted, base: checked.version }, AbortSignal.timeout(LARGE_SITE_MS));
   if (back.isConnected) dialog.close();
   if (!version) tell(error, { isRefusal: true });
   else tell(is_applied ? `The team works with version ${version} of the site.` : 'The team has this file already.');

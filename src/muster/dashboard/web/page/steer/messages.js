@@ -12,6 +12,7 @@ const SEEN_MS = 6000;
  * @param {object} [more]
  * @param {boolean} [more.isRefusal] it stays until it is put away
  * @param {{text: string, act: () => void}} [more.offer] a button
+ * @returns {() => void} takes the message away
  */
 export function tell(text, { isRefusal = false, offer } = {}) {
   const node = element(`div.message${isRefusal ? '.refused' : ''}`, {}, element('span', {}, text));
@@ -29,4 +30,5 @@ export function tell(text, { isRefusal = false, offer } = {}) {
     setTimeout(away, SEEN_MS);
   }
   byId('messages').append(node);
+  return away;
 }

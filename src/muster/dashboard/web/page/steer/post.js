@@ -1,6 +1,9 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
+/** The server waits 15 s for the team, and then says that the outcome is unknown. */
+const PATIENCE_MS = 25000;
+
 /**
  * Send something to the server.
  *
@@ -10,7 +13,7 @@
  * @param {Record<string, string>} [headers]
  * @returns {Promise<any>} its answer, or `error`; `unknown` where none came
  */
-export async function post(where, what, signal, headers = {}) {
+export async function post(where, what, signal = AbortSignal.timeout(PATIENCE_MS), headers = {}) {
   try {
     const response = await fetch(where, {
       method: 'POST',

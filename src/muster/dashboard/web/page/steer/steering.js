@@ -13,6 +13,9 @@ import { post } from './post.js';
 
 /** @typedef {{accepted: boolean, task_id: string, reason: string}} Response */
 
+/** After so long without an answer, a stop may not have arrived. */
+const STOP_MS = 1500;
+
 function newId() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
@@ -73,8 +76,19 @@ export class Steering {
    */
   async stop(isStopped, robots = []) {
     const route = isStopped ? 'api/v1/estop' : 'api/v1/estop/release';
+    const offer = { text: 'Send again', act: () => this.stop(isStopped, robots) };
+    const late = "The stop has not been confirmed, and may not have arrived. Use the robots' own stops.";
+    let withdraw = () => {};
+    const timer = setTimeout(() => isStopped && (withdraw = tell(late, { isRefusal: true, offer })), STOP_MS);
     const report = await post(route, { robots });
-    const { error, troubles = ['No answer: the robots may still move.'], still_stopped: held = [] } = report;
+    clearTimeout(timer);
+    withdraw();
+    if (report.unknown) {
+      if (isStopped) tell(late, { isRefusal: true, offer });
+      else tell('No answer: the robots may have been released, or not.', { isRefusal: true });
+      return;
+    }
+    const { error, troubles = [], still_stopped: held = [] } = report;
     const whom = robots.length ? robots.join(', ') : 'All robots';
     const notes = held.length ? [`Still stopped by name: ${held.join(', ')}. Select each to let it go on`] : [];
     if (error || troubles.length) tell(error ?? `${[...troubles, ...notes].join('. ')}.`, { isRefusal: true });
