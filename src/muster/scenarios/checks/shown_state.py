@@ -84,7 +84,7 @@ class ShownStateChecker(Judge):
             return
         claims = {
             'no evacuation': (bool(evacuation) or not is_true, True),
-            'the pause': (client.team.pause, ledger.duty.pause),
+            'the pause': (client.team.pause, ledger.duty.team_pause),
             'the paused robots': (client.controls.paused, ledger.duty.paused),
             'the closed lanes': ({*client.controls.closed_lanes}, ledger.closed_lanes),
         }
