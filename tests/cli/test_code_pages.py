@@ -11,6 +11,7 @@ from click.testing import CliRunner
 from muster.cli.commands.submit_all import submit_all
 from muster.client.orders.reading import read_orders
 from muster.core.types import ConfigurationError
+from muster.runtime.files.text_file import InputWarning, decode
 
 
 def write(folder, names, encoding):
@@ -31,6 +32,11 @@ def names_in(path, **options):
         ('cp1252', ['Schäfer & Söhne', 'Köln']),
         ('cp1252', ['Logística', 'Muñoz']),
         ('cp1252', ['20 °C']),
+        ('cp1252', ['Bodø', 'Tromsø']),
+        ('cp1252', ['Gonçalves']),
+        ('cp1252', ['Kühlhaus -18 °C']),
+        ('cp1252', ['Niggli-Segrè SPA']),
+        ('cp1252', ['Ø 12 mm', 'Maß 3×4']),
         ('cp1250', ['Częstochowa', 'Białystok']),
         ('cp1251', ['Москва', 'Приёмка']),
         ('cp1253', ['Πειραιάς', 'Παραλαβή']),
@@ -67,3 +73,22 @@ def test_the_command_uses_the_stated_encoding(tmp_path, encoding, named):
     path = write(tmp_path, ['Köln'], 'cp1252')
     result = CliRunner().invoke(submit_all, [str(path), '--encoding', encoding])
     assert result.exit_code and named in f'{result.output} {result.exception}'
+
+
+def test_any_file_may_have_another_code_page():
+    text = 'places:\n  склад: {x: 1, y: 2}\n  приёмка: {x: 3, y: 2}\n'
+    with pytest.warns(InputWarning, match='cp1251'):
+        assert decode(text.encode('cp1251'), 'site.yaml') == text
+
+
+def test_a_first_line_states_the_code_page_until_the_file_is_saved_as_utf_8():
+    with pytest.raises(ConfigurationError, match='# encoding: '):
+        decode('name: Київ\n'.encode('cp1251'), 'site.yaml')
+    text = '# encoding: cp1251\nname: Київ\n'
+    assert decode(text.encode('cp1251'), 'site.yaml') == decode(text.encode(), 'site.yaml') == text
+
+
+@pytest.mark.parametrize('name', ['klingon', 'hex', 'ascii'])
+def test_a_wrong_first_line_is_refused(name):
+    with pytest.raises(ConfigurationError, match=name):
+        decode(f'# encoding: {name}\nname: Köln\n'.encode('cp1252'), 'site.yaml')

@@ -242,6 +242,19 @@ def test_the_live_page_says_which_areas_are_in_force(page, stage):
     expect(line).not_to_contain_text('not in force')
 
 
+def test_a_file_in_a_code_page_opens_once_that_is_certain(page, stage, complaints, tmp_path):
+    stage.show({'sight': {'state': 'nobody', 'advice': 'start a team'}})
+    expect(page.locator('#nobody button')).to_be_visible()
+    text, path = BUILDING.replace('office', 'Київ'), tmp_path / 'building.yaml'
+    path.write_text(text, encoding='cp1251')
+    page.keyboard.press('9')
+    page.locator('input[type=file]').set_input_files(path)
+    expect(page.locator('body')).to_contain_text('# encoding: ')
+    complaints.clear()
+    path.write_text(f'# encoding: cp1251\n{text}', encoding='cp1251')
+    assert 'Київ' in Hand(page, path).downloaded().places
+
+
 @pytest.mark.parametrize('path', ['site/edit', 'site/change'])
 def test_whoever_is_no_operator_changes_nothing(stage, path):
     body = {'text': BUILDING}

@@ -29,7 +29,6 @@ import msgspec
 
 from muster.client.errors import InvalidRequestError
 from muster.client.models import MissionModel, TaskModel, parse_work
-from muster.client.orders.code_pages import encoding_of
 from muster.client.orders.columns import Columns, LocalTime, WrittenNumber, is_header
 from muster.core.ledger.receipts import task_number
 from muster.core.types import ConfigurationError, TaskSpec
@@ -133,8 +132,7 @@ def _lines(path: Path, ignored: Collection[str], replays: bool, encoding: str) -
 
 
 def _text(path: Path, encoding: str) -> str:
-    data = read_bytes(path)
-    return decode(data, str(path), encoding or encoding_of(data))
+    return decode(read_bytes(path), str(path), encoding, 'give --encoding {}')
 
 
 def _table_lines(path: Path, table: Table, columns: Columns) -> Iterator[_Line]:

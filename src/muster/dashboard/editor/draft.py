@@ -19,7 +19,7 @@ from muster.dashboard.editor.edits import Edit, edited
 from muster.dashboard.editor.findings import located
 from muster.dashboard.editor.rewriting import rewritten
 from muster.runtime.files.model_messages import mistakes_of
-from muster.runtime.files.text_file import InputWarning
+from muster.runtime.files.text_file import InputWarning, decode
 from muster.runtime.files.world_file import World, read_stored_world
 from muster.runtime.files.yaml_document import dotted
 from muster.sites.checking import check_file
@@ -39,7 +39,7 @@ class Draft:
     """What the last edit did besides what was asked for."""
 
 
-def draft_of(text: str, edit: Edit | None = None) -> Draft:
+def draft_of(source: str | bytes, edit: Edit | None = None) -> Draft:
     """Read a world file, and edit it. Warning filters are global, so run one call at a time.
 
     Raises
@@ -47,7 +47,10 @@ def draft_of(text: str, edit: Edit | None = None) -> Draft:
     ConfigurationError
         the text is no valid world file, or would not be one after the edit.
     """
-    notes = []
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter('always', InputWarning)
+        text = source if isinstance(source, str) else decode(source, 'The file')
+    notes = [str(one.message) for one in caught if one.category is InputWarning]
     with tempfile.TemporaryDirectory() as folder, warnings.catch_warnings():
         warnings.simplefilter('ignore', InputWarning)  # `check_file` reports them
         path = Path(folder) / 'site.yaml'

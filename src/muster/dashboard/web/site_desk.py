@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import asyncio
+import base64
 import uuid
 from typing import Any
 
@@ -34,6 +35,8 @@ class Editing(msgspec.Struct, frozen=True):
 
     text: str
     edit: Edit | None = None
+    is_base64: bool = False
+    """`text` holds the bytes of a file, in any encoding."""
 
 
 class Change(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -96,7 +99,11 @@ async def _file_body(request: web.Request, kind: type) -> Any:
 
 
 def _state_of(wanted: Editing) -> Document:
-    draft = draft_of(wanted.text, wanted.edit)
+    try:
+        source = base64.b64decode(wanted.text) if wanted.is_base64 else wanted.text
+    except ValueError as error:
+        raise RefusalError(f'not understood: {error}', 400) from error
+    draft = draft_of(source, wanted.edit)
     world = draft.world
     entries = world.model_dump(mode='json', include=_EDITED)
     return {

@@ -43,9 +43,9 @@ export function siteView(team, steering, map, choose) {
 
   async function openFile() {
     const [chosen] = file.files;
-    const bytes = new Uint8Array(await chosen.arrayBuffer());
+    const text = await inBase64(chosen);
     file.value = '';
-    begin(await Draft.open({ text: decode(bytes, chosen.name), name: chosen.name }));
+    begin(await Draft.open({ text, name: chosen.name, is_base64: true }));
   }
 
   /** @param {Draft} draft */
@@ -67,6 +67,7 @@ export function siteView(team, steering, map, choose) {
     node.replaceChildren(editor.node);
     map.edit(isOpen ? editor : null);
     editor.focus();
+    for (const note of draft.state.notes) tell(note);
   }
 
   const isUnsaved = () => Boolean(editor && editor.draft.saved !== editor.draft.state.text);
@@ -145,13 +146,14 @@ function rules({ areas = [], restrictions = [] }) {
   return group('Rules', lines.length ? '' : 'none', ...lines);
 }
 
-/** Names must not be garbled in silence. @param {Uint8Array} bytes @param {string} name of the file */
-function decode(bytes, name) {
-  try {
-    return new TextDecoder({ 0xff: 'utf-16le', 0xfe: 'utf-16be' }[bytes[0]] ?? 'utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    throw new Error(`${name} is neither UTF-8 nor UTF-16; save it as UTF-8.`);
-  }
+/** The server finds the encoding. @param {File} file @returns {Promise<string>} */
+function inBase64(file) {
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(String(reader.result).split(',')[1] ?? '');
+    reader.onerror = () => reject(reader.error);
+    reader.readAsDataURL(file);
+  });
 }
 
 /** @param {number} version 0: the present one */

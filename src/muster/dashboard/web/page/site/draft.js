@@ -41,9 +41,9 @@ export class Draft {
   /** @type {Promise<unknown>} */
   #queue = Promise.resolve();
 
-  /** @param {{text: string, name: string, version?: number}} file with its version, if it is the team's */
-  static async open({ text, name, version }) {
-    const state = await check({ text });
+  /** @param {{text: string, name: string, version?: number, is_base64?: boolean}} file with its version, if it is the team's */
+  static async open({ text, name, version, is_base64 }) {
+    const state = await check({ text, is_base64 });
     const origins = new Map(Object.keys(state.entries.places).map((name) => [name, name]));
     return new Draft({ ...state, origins }, name, version);
   }
