@@ -16,7 +16,7 @@ from muster.client.models import REMOTE, MissionModel, TaskModel, parse_work
 from muster.client.orders.reading import read_orders
 from muster.core.types import ConfigurationError
 from muster.runtime.cron import next_cron
-from muster.runtime.files.moments import team_time
+from muster.runtime.files.moments import parse_time, team_time
 from muster.runtime.files.yaml_file import read_yaml
 
 FIVE_UTC = datetime(2040, 3, 13, 17, tzinfo=timezone.utc)
@@ -132,3 +132,20 @@ def test_everyday_cron_forms(given, plain):
 def test_a_wrong_cron_expression_is_named(given):
     with pytest.raises(ValueError, match=r'^cron: '):
         next_cron(given, 'UTC', 1.8e9)
+
+
+@pytest.mark.parametrize(
+    'text',
+    ['13.3.40 17', '3/13/40 5pm', '13/03/2040, 1700', '2040/3/13 17:00', '12.03.2040 24:00'],
+)
+def test_a_numeric_date_with_one_meaning_is_read(text):
+    expected = FIVE.replace(hour=0) if '24:00' in text else FIVE
+    assert parse_time(text).timestamp() == expected.timestamp()
+
+
+@pytest.mark.parametrize(
+    'text', ['3/4/2040', '3-4-40 17:00', '27-03-14', '2040-13-01', '31.02.2040', '13/13/2040']
+)
+def test_the_numbers_of_a_date_are_never_taken_in_another_order(text):
+    with pytest.raises(ValueError, match='2027-03-01'):
+        parse_time(text)

@@ -17,12 +17,12 @@ import math
 import re
 import time
 from collections.abc import Callable, Collection, Mapping
-from datetime import datetime, timedelta, timezone
+from datetime import date, datetime, timezone
 from typing import TypeAlias
 
 from muster.core.time_steps import EARLIEST_DATE
 from muster.runtime.files.units import parse_duration
-from muster.runtime.files.written_dates import as_iso
+from muster.runtime.files.written_dates import NUMBERS, iso_date, local_date
 
 When: TypeAlias = float | datetime
 """[s] from now, or a moment with its offset."""
@@ -30,18 +30,10 @@ YEAR_2001_S = 1e9
 """Smaller team times are simulated, and no dates."""
 UNIX_TIMES = (EARLIEST_DATE, 4_102_444_800)
 """[s] from 2020 to 2099."""
-_TIME = (
-    r'(?:(?:T|,? +)(?P<hour>\d{1,2})'
-    r'(?::?(?P<minute>\d\d)(?::?(?P<second>\d\d)(?P<fraction>[.,]\d+)?)?)? ?(?P<half>[ap]m)?)?'
-    r' ?(?P<offset>Z|UTC|[-+]\d\d(?::?[0-5]\d)?)?'
-)
-_DATE = re.compile(
-    r'(?P<first>\d{1,4})(?P<mark>[./-])(?P<middle>\d{1,2})(?P=mark)(?P<last>\d{1,4})' + _TIME,
-    re.IGNORECASE,
-)
-_COMPACT = re.compile(r'(20\d\d)(\d\d)(\d\d)(?:(\d{4}(?:\d\d)?)(?=$|[Z+-]))?(\D.*)?', re.I)
+_DAY_IN_ZONE = re.compile(rf'(?P<day>{NUMBERS.pattern}) ?(?P<zone>Z|UTC|[-+]\d\d:?\d\d)', re.I)
 _AMOUNT = re.compile(r'[-+]?\d*[.,]?\d+ ?[a-z]*', re.IGNORECASE)
 _TWO_MEANINGS = 'may have the day or the month first; write it as 2027-03-01'
+_NO_DATE = 'there is no such date or time; write it as 2027-03-01 17:00'
 _EXPECTED = 'must be a duration, such as 90 (seconds) or 1h30m, or a date: 2027-03-01 17:00'
 
 
@@ -63,10 +55,12 @@ def parse_time(
     duration : reads a duration or a number in the conventions of the file.
     """
     text = text.strip()
-    date = _DATE.fullmatch(text) or _compact_date(text)
-    if date is None and not _AMOUNT.fullmatch(text):
-        date = _written_date(text, day_is_first)
-    if date is None:
+    if zoned := _DAY_IN_ZONE.fullmatch(text):
+        text = f'{zoned["day"]} {"23:59:59" if is_deadline else "00:00"}{zoned["zone"]}'
+    written = iso_date(text)
+    if written is None and not _AMOUNT.fullmatch(text):
+        written = _local_date(text, day_is_first)
+    if written is None:
         try:
             seconds = math.nan if ':' in text else duration(text)
         except ValueError as error:
@@ -76,36 +70,40 @@ def parse_time(
             raise ValueError(_EXPECTED)
         if not text[-1].isdigit():
             return seconds
-        date = _compact_date(f'{seconds:.0f}') if seconds.is_integer() else None
-        if date is None:
+        written = iso_date(f'{seconds:.0f}') if seconds.is_integer() else None
+        if written is None:
             return _plain_number(seconds)
-    return _moment(date, is_deadline, needs_offset, day_is_first)
+    return _moment(written, is_deadline, needs_offset)
 
 
-def _written_date(text: str, day_is_first: Callable[[], Collection[bool]]) -> re.Match[str] | None:
-    """Match a date in another spelling. Numbers with points between them have the day first."""
-    orders = {True} if re.match(r'\d+\. ?\d+\.', text) else set(day_is_first()) or {True, False}
-    meanings = {as_iso(text, order) for order in orders} - {''}
-    if len(meanings) > 1:
-        raise ValueError(_TWO_MEANINGS)
-    return _DATE.fullmatch(meanings.pop()) if meanings else None
+def _local_date(text: str, day_is_first: Callable[[], Collection[bool]]) -> date | None:
+    """Numbers with points between them have the day first."""
+    orders = (True,) if re.match(r'\d+\. ?\d+\.', text) else (True, False)
+    meanings = {order: at for order in orders if (at := local_date(text, order))}
+    if len(set(meanings.values())) > 1:
+        if len(habits := set(day_is_first())) != 1:
+            raise ValueError(_TWO_MEANINGS)
+        return meanings[habits.pop()]
+    if not meanings and NUMBERS.match(text):
+        raise ValueError(_NO_DATE)
+    return next(iter(meanings.values()), None)
 
 
 def is_written_date(number: float) -> bool:
     """A number can only be meant as a date: 20270301, 202703011700, or milliseconds since 1970."""
     if not 2e7 < number < 1e15:
         return False
-    is_compact = number == int(number) and _compact_date(f'{number:.0f}') is not None
+    is_compact = number == int(number) and iso_date(f'{number:.0f}') is not None
     return is_compact or UNIX_TIMES[0] <= number / 1000 < UNIX_TIMES[1]
 
 
 def day_comes_first(text: str) -> bool | None:
     """What a date such as 13/02/2027 shows of its writer's habit; None if it shows nothing."""
-    date = _DATE.fullmatch(text)
-    if date is None or len(date['first']) == 4:
+    numbers = NUMBERS.match(text)
+    if numbers is None or len(numbers[1]) == 4 or max(int(numbers[1]), int(numbers[2])) <= 12:
         return None
-    first, middle = int(date['first']), int(date['middle'])
-    return first > 12 if max(first, middle) > 12 else None
+    is_first = int(numbers[1]) > 12
+    return is_first if local_date(text, is_first) else None
 
 
 def team_time(when: When, now: float) -> float:
@@ -134,18 +132,10 @@ def as_stated(times: Mapping[str, When]) -> str:
     )
 
 
-def _compact_date(text: str) -> re.Match[str] | None:
-    digits = _COMPACT.fullmatch(text)
-    if digits is None or not (1 <= int(digits[2]) <= 12 and 1 <= int(digits[3]) <= 31):
-        return None
-    clock = f'T{digits[4]}' if digits[4] else ''
-    return _DATE.fullmatch(f'{digits[1]}-{digits[2]}-{digits[3]}{clock}{digits[5] or ""}')
-
-
 def _plain_number(number: float) -> When:
     """Unix time, or seconds from now unless the digits may be meant as a date."""
     digits = f'{number:.0f}'
-    if len(digits) == 10 and _compact_date(digits + '00') and int(digits[8:]) < 24:
+    if len(digits) == 10 and iso_date(digits + '00') and int(digits[8:]) < 24:
         raise ValueError('may be Unix time or a date with an hour; write it as 2027-03-01 17:00')
     for per_second in (1, 1000):
         if UNIX_TIMES[0] <= number / per_second < UNIX_TIMES[1]:
@@ -157,42 +147,13 @@ def _plain_number(number: float) -> When:
     return number
 
 
-def _moment(
-    date: re.Match[str],
-    is_deadline: bool,
-    needs_offset: bool,
-    day_is_first: Callable[[], Collection[bool]],
-) -> datetime:
-    year, month, day = int(date['first']), int(date['middle']), int(date['last'])
-    if len(date['first']) < 4:
-        year, day = day + (2000 if len(date['last']) < 4 else 0), year
-        own = True if date['mark'] == '.' or day == month else day_comes_first(date[0])
-        orders = set(day_is_first()) if own is None else {own}
-        if len(orders) != 1:
-            raise ValueError(_TWO_MEANINGS)
-        if orders == {False}:
-            month, day = day, month
-    hour, minute, second = (int(one or 0) for one in date.group('hour', 'minute', 'second'))
-    if date['hour'] is None and is_deadline:
-        hour, minute, second = 23, 59, 59
-    if date['hour'] is not None and needs_offset and not date['offset']:
+def _moment(at: date, is_deadline: bool, needs_offset: bool) -> datetime:
+    if not isinstance(at, datetime):
+        at = datetime(at.year, at.month, at.day, *((23, 59, 59) if is_deadline else ()))
+    elif needs_offset and at.tzinfo is None:
         raise ValueError('has no offset: add Z, or one such as +01:00')
-    if date['half'] and hour <= 12:
-        hour = hour % 12 + (12 if date['half'].lower() == 'pm' else 0)
-    microsecond = int((date['fraction'] or '.')[1:7].ljust(6, '0'))
-    days = int((hour, minute, second) == (24, 0, 0))
     try:
-        zone = _zone(date['offset']) if date['offset'] else None
-        at = datetime(year, month, day, hour - 24 * days, minute, second, microsecond, zone)
         # A timestamp reads an hour that the clocks skip as the one after it, on every Python.
-        return datetime.fromtimestamp(
-            (at + timedelta(days)).timestamp(), timezone.utc
-        ).astimezone()
+        return datetime.fromtimestamp(at.timestamp(), timezone.utc).astimezone()
     except (ValueError, OverflowError, OSError):
-        raise ValueError('there is no such date or time') from None
-
-
-def _zone(offset: str) -> timezone:
-    digits = re.sub(r'\D', '', offset).ljust(4, '0')
-    span = timedelta(hours=int(digits[:2]), minutes=int(digits[2:]))
-    return timezone(-span if offset[0] == '-' else span)
+        raise ValueError(_NO_DATE) from None
