@@ -9,7 +9,7 @@ import gc
 import json
 import signal
 import sys
-from collections import Counter
+from collections import Counter, defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
@@ -219,3 +219,42 @@ def test_subscriptions_fit_the_limits_of_aws(connect, monkeypatch, vehicles):
         assert link.publish(Publication(topic, b''))
     wait_until(lambda: heard.extend(link.take().messages) or len(heard) >= len(topics), 'all')
     assert [one.topic for one in heard] == topics
+
+
+@pytest.mark.parametrize('vehicles', [20, 70])
+def test_retained_factsheets_arrive_although_wildcards_get_none(connect, monkeypatch, vehicles):
+    """As on AWS IoT Core, which also allows 50 subscriptions."""
+    client = pytest.importorskip('paho.mqtt.client').Client
+    subscribe, unsubscribe, handle = (
+        client.subscribe,
+        client.unsubscribe,
+        client._handle_on_message,
+    )
+    held = defaultdict(set)
+
+    def limited(self, topics):
+        held[self].update(topic for topic, _ in topics)
+        return subscribe(self, topics) if len(held[self]) <= 50 else self.disconnect()
+
+    def freeing(self, topics):
+        held[self].difference_update(topics)
+        return unsubscribe(self, topics)
+
+    def by_name_only(self, message):
+        if not message.retain or message.topic in held[self]:
+            handle(self, message)
+
+    kinds = ('state', 'factsheet', 'connection')
+    topics = [f'aws{vehicles}/v2/acme/{n}/{kind}' for n in range(vehicles) for kind in kinds]
+    sheets, writer = set(topics[1::3]), connect('a')
+    wait_until(lambda: writer.take().connection, 'a connection')
+    for topic in sheets:
+        writer._client.publish(topic, b'{}', retain=True)
+    echoes(writer, b'stored')
+    monkeypatch.setattr(client, 'subscribe', limited)
+    monkeypatch.setattr(client, 'unsubscribe', freeing)
+    monkeypatch.setattr(client, '_handle_on_message', by_name_only)
+    link, heard = connect(*topics), set()
+    wait_until(
+        lambda: heard.update(x.topic for x in link.take().messages) or heard == sheets, 'all'
+    )

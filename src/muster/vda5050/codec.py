@@ -28,6 +28,7 @@ from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
 from muster.vda5050.layout import DEFAULT_MAP, Layout
+from muster.vda5050.limits import Limits, limits_of
 from muster.vda5050.messages import ConnectionState, Message, Order, Sheet, State, Visualization
 from muster.vda5050.reading import MOST_CHARACTERS, factsheet_of
 from muster.vda5050.spelling import Spelling
@@ -36,6 +37,7 @@ from muster.vda5050.writing import instant_fields, order_fields
 
 MOST_BYTES = 512 * 1024
 """Of a message that is read."""
+TIMESTAMP_LENGTH = 24
 REPEAT_S, QUIET_S = 10.0, 60.0
 """[s] between alerts about dropped messages, and after the last one until the alert ends."""
 _OF_ALL: dict[str, type[Message]] = {
@@ -61,6 +63,7 @@ class Codec:
     def __init__(self, section: Vda5050Entry, world: World) -> None:
         self._section = section
         self._layout = Layout(world)
+        self._layouts: dict[Limits, Layout] = {Limits(): self._layout}
         self._trackers = {one.name: Tracker(one) for one in section.vehicles}
         self._topics = {
             f'{section.topic_of(one)}/{name}': (self._trackers[one.name], kind)
@@ -69,6 +72,7 @@ class Codec:
         }
         self._headers: Counter[str] = Counter()
         self._causes: dict[RobotId, Cause] = {}
+        self._unsent: tuple[RobotId, str, str] | None = None
         self._dropped = 0
         self._dropped_at = self._warned_at = -math.inf
 
@@ -80,6 +84,18 @@ class Codec:
     def use_site(self, world: World, former_names: Mapping[str, str]) -> None:
         """Take ids from another version of the site."""
         self._layout = Layout(world, former_names)
+        self._layouts = {Limits(): self._layout}
+
+    def _layout_for(self, tracker: Tracker) -> Layout:
+        if tracker.limits not in self._layouts:
+            used = {one.limits for one in self._trackers.values()}
+            self._layouts = {x: one for x, one in self._layouts.items() if x in used}
+            self._layouts[tracker.limits] = self._layout.within(tracker.limits)
+        return self._layouts[tracker.limits]
+
+    def limits_of(self, vehicle: RobotId) -> Limits:
+        """What a vehicle's factsheet allows."""
+        return self._trackers[vehicle].limits
 
     def use_dialect(self, vehicle: RobotId, dialect: Dialect) -> None:
         """Write to a vehicle in another dialect than its entry names."""
@@ -90,11 +106,12 @@ class Codec:
         self, vehicle: RobotId, command: VehicleCommand, unix_s: float
     ) -> Publication | None:
         """Write a command. None for a watched vehicle, for an instant action that the vehicle
-        lacks, and for an order whose map id only the vehicle's first state can tell."""
+        lacks, and for an order whose map id only the vehicle's first state can tell. Also None for
+        an order that its factsheet does not allow, for which `tick` then raises an alert."""
         tracker = self._trackers.get(vehicle)
         if tracker is None or not tracker.vehicle.is_commanded:
             return None
-        entry = tracker.vehicle
+        entry, limits = tracker.vehicle, tracker.limits
 
         def named_map(node: OrderNode) -> str:
             return self._layout.map_id(node.place, node.pose, entry.maps)
@@ -103,7 +120,10 @@ class Codec:
             name, dialect = 'instantActions', tracker.spelling.for_instant(command, unix_s)
             if not dialect.name_of(command.type):
                 return None
-            fields = instant_fields(command, entry.version, dialect, tracker.instant_actions)
+            action = tracker.with_fitting_id(command)
+            fields = instant_fields(
+                action, entry.version, dialect, limits, tracker.instant_actions
+            )
         elif tracker.map_id is None and not all(map(named_map, command.nodes)):
             return None
         else:
@@ -113,13 +133,14 @@ class Codec:
                 command,
                 entry.version,
                 tracker.spelling.for_order(command),
-                self._layout,
+                self._layout_for(tracker),
                 lambda node: named_map(node) or other,
                 tracker.off_node_m,
             )
         topic = f'{self._section.topic_of(entry)}/{name}'
         self._headers[topic] += 1
-        at = datetime.fromtimestamp(unix_s, timezone.utc).isoformat(timespec='milliseconds')
+        unit = 'seconds' if 0 < limits.header_length < TIMESTAMP_LENGTH else 'milliseconds'
+        at = datetime.fromtimestamp(unix_s, timezone.utc).isoformat(timespec=unit)
         header = {
             'headerId': self._headers[topic] % 2**32,
             'timestamp': at.replace('+00:00', 'Z'),
@@ -127,7 +148,11 @@ class Codec:
             'manufacturer': entry.manufacturer,
             'serialNumber': entry.serial_number,
         }
-        return Publication(topic, msgspec.json.encode(header | fields))
+        payload = msgspec.json.encode(header | fields)
+        if name == 'order' and (excess := limits.excess(fields, len(payload))):
+            self._unsent = vehicle, topic, f"{excess}; shorten the task's parameters"
+            return None
+        return Publication(topic, payload)
 
     def decode(self, message: Publication, now: float) -> VehicleHeard | Warn | None:
         """Read a message; `now` is a steady time. Whatever it holds, this does not raise."""
@@ -141,7 +166,10 @@ class Codec:
         return VehicleHeard(tracker.vehicle.name, news) if news is not None else None
 
     def tick(self, now: float) -> Warn | None:
-        """End the alert about dropped messages once they have stopped."""
+        """Report an order that was not sent. End the alert once no more are dropped."""
+        if (unsent := self._unsent) is not None:
+            self._unsent = None
+            return self._drop(*unsent, now)
         if not self._dropped or now - self._dropped_at < QUIET_S:
             return None
         self._dropped, self._causes = 0, {}
@@ -161,13 +189,15 @@ class Codec:
         message, vehicle = msgspec.json.decode(given.payload, type=kind), tracker.vehicle
         if message.serial_number not in (None, vehicle.serial_number):
             raise ValueError('its header has the serial number of another vehicle')
+        layout = self._layout_for(tracker)
         if isinstance(message, State):
-            return tracker.take_state(message, self._layout, now)
+            return tracker.take_state(message, layout, now)
         if isinstance(message, Visualization):
-            return tracker.take_position(message, self._layout, now)
+            return tracker.take_position(message, layout, now)
         if isinstance(message, Order):
-            return tracker.take_order(message, self._layout, now)
+            return tracker.take_order(message, layout, now)
         if isinstance(message, Sheet):
+            tracker.limits = limits_of(message)
             return factsheet_of(message)
         # A last will is written at the start, so the header of this topic says nothing of its age.
         is_online = isinstance(message, ConnectionState) and message.connection_state == 'ONLINE'

@@ -12,7 +12,8 @@ trajectory, which the vehicle knows from the layout.
 
 A map has the name of its level, unless the vehicle's `maps` gives another. On a site with one
 level, it is the map that the vehicle reports. An order that begins between two places has a first
-node of its own, `ORDER-start`.
+node of its own, `ORDER-start`. Ids that are not the layout's become numbers if the vehicle's
+factsheet does not allow them.
 """
 
 from __future__ import annotations
@@ -20,20 +21,25 @@ from __future__ import annotations
 from collections.abc import Mapping
 from itertools import pairwise
 
+from muster.core.services.vehicles.types.short_ids import IdKind
 from muster.core.types import Pose2D, separation
 from muster.runtime.files.site_entries import LayoutEdge
 from muster.runtime.files.world_file import World
+from muster.vda5050.limits import Limits
 
 DEFAULT_MAP = 'map'
 OUTSIDE_M = 1000.0
 """[m] beyond the site's bounds from which a position cannot be meant for this site."""
+_NO_LIMITS = Limits()
 
 
 class Layout:
     """The ids of one version of a site. `former_names` gives the present names of places."""
 
-    def __init__(self, world: World, former_names: Mapping[str, str] = {}) -> None:
-        self.world = world
+    def __init__(
+        self, world: World, former_names: Mapping[str, str] = {}, limits: Limits = _NO_LIMITS
+    ) -> None:
+        self.world, self.limits = world, limits
         self._former_names = former_names
         self._nodes: dict[str, str] = {}
         self._maps: dict[str, str] = {}
@@ -48,13 +54,22 @@ class Layout:
         for edge in sorted(world.layout, key=self._length, reverse=True):
             self._edges[edge.places[0], edge.places[-1]] = edge
         self._places = {node: place for place, node in self._nodes.items()}
+        for name in (*former_names, *world.places) if limits.id_digits else ():
+            if (short := limits.fitting(IdKind.NODE, name)) != name:
+                # An id that two places share stands for neither.
+                place = self._present(name)
+                self._places[short] = place if self._places.get(short, place) == place else short
         self._levels: dict[str, set[str]] = {}
         for place, map_id in self._maps.items():
             self._levels.setdefault(map_id, set()).add(world.pose_of(place).level)
 
+    def within(self, limits: Limits) -> Layout:
+        """The ids for a vehicle with a factsheet."""
+        return Layout(self.world, self._former_names, limits)
+
     def node_id(self, place: str) -> str:
         """The id of a place."""
-        return self._nodes.get(self._present(place), place)
+        return self._nodes.get(self._present(place)) or self.limits.fitting(IdKind.NODE, place)
 
     def edge_id(self, a: str, b: str) -> str:
         """The layout's id of the edge from one place to another; empty if it has none."""

@@ -93,6 +93,7 @@ class BrokerLink:
         self._filters = deque(_sets_of_filters(self._inbox))
         """The first is asked for. The next gets its turn if the broker does not grant it."""
         self._unconfirmed: list[str] = []
+        self._granted: list[str] = []
         self._arrivals = itertools.count()
         self._lock = threading.Lock()
         self._publishing = threading.Lock()
@@ -164,6 +165,7 @@ class BrokerLink:
         _stop_after_freeze(client, lambda: self._end('this process has stood still'))
         client.on_connect = self._on_connect
         client.on_subscribe = self._on_subscribe
+        client.on_unsubscribe = lambda *_: self._subscribe(client)
         client.on_message = self._on_message
         client.on_disconnect = lambda *_: self._end(
             'the connection was lost; if none ever lasts, check tls, port and certificate_file'
@@ -195,12 +197,20 @@ class BrokerLink:
         if code.is_failure:
             self._end(f'it refuses the connection ({code}); check the user name and the password')
         else:
-            self._unconfirmed = self._filters[0]
+            self._unconfirmed, self._granted = self._filters[0], []
             self._subscribe(client)
 
     def _subscribe(self, client: Client) -> None:
-        topics = self._unconfirmed[:MOST_PER_SUBSCRIBE]
-        client.subscribe([(topic, int(topic.endswith('/connection'))) for topic in topics])
+        """Ask for the next topics, after making room by those that a wildcard covers."""
+        topics, granted = self._unconfirmed[:MOST_PER_SUBSCRIBE], self._granted
+        covered = [x for x in granted if x != _wide(x) and _wide(x) in granted][
+            :MOST_PER_SUBSCRIBE
+        ]
+        if covered and len(granted) + len(topics) > MOST_SUBSCRIPTIONS:
+            self._granted = [one for one in granted if one not in covered]
+            client.unsubscribe(covered)
+        else:
+            client.subscribe([(topic, int(topic.endswith('/connection'))) for topic in topics])
 
     def _on_subscribe(self, client: Client, _data: Any, _id: int, codes: Any, _more: Any) -> None:
         if refused := [
@@ -208,6 +218,7 @@ class BrokerLink:
         ]:
             self._end(f'it refuses a subscription to {refused[0]}; let this user read that topic')
             return
+        self._granted += self._unconfirmed[:MOST_PER_SUBSCRIBE]
         self._unconfirmed = self._unconfirmed[MOST_PER_SUBSCRIBE:]
         if self._unconfirmed:
             self._subscribe(client)
@@ -237,12 +248,17 @@ def close_sockets(client: Client) -> None:
 
 def _sets_of_filters(topics: Collection[str]) -> list[list[str]]:
     """The topics themselves, which any access list allows. If those are many, also a few filters
-    with wildcards for the manufacturer and the serial number."""
+    with wildcards for the manufacturer and the serial number. AWS IoT Core sends no retained
+    message to a wildcard, so each factsheet is then asked for by its name too."""
     if len(topics) <= MOST_SUBSCRIPTIONS:
         return [list(topics)]
-    levels = (topic.split('/') for topic in topics)
-    wide = {'/'.join([*x[:-3], *['+'] * len(x[-3:-1]), x[-1]]) for x in levels}
-    return [list(topics), sorted(wide)]
+    sheets = [topic for topic in topics if topic.endswith('/factsheet')]
+    return [list(topics), [*sorted(set(map(_wide, topics))), *sheets]]
+
+
+def _wide(topic: str) -> str:
+    levels = topic.split('/')
+    return '/'.join([*levels[:-3], *['+'] * len(levels[-3:-1]), levels[-1]])
 
 
 def _awake_or_asleep_s() -> float:

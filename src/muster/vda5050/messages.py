@@ -177,8 +177,9 @@ class ConnectionState(Message, frozen=True, kw_only=True):
 
 
 class TypeSpecification(_Part, frozen=True, kw_only=True):
-    """[kg]"""
+    """Masses are in kg."""
 
+    navigation_types: Any = None
     max_load_mass: Amount = 0.0
     maximum_load_mass: Amount = 0.0
 
@@ -202,6 +203,7 @@ class KnownAction(_Part, frozen=True, kw_only=True):
 class ProtocolFeatures(_Part, frozen=True, kw_only=True):
     """What a vehicle can do."""
 
+    optional_parameters: Any = None
     agv_actions: tuple[KnownAction, ...] = ()
     mobile_robot_actions: tuple[KnownAction, ...] = ()
 

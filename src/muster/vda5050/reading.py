@@ -16,6 +16,7 @@ from muster.core.services.vehicles.types.messages import (
     VehicleState,
 )
 from muster.core.types import Pose2D
+from muster.vda5050.limits import SPEED, limits_of
 from muster.vda5050.messages import ActionState, Error, Load, Sheet, State
 
 MOST_ACTIONS, MOST_ERRORS, MOST_CHARACTERS = 200, 20, 300
@@ -149,37 +150,18 @@ def factsheet_of(sheet: Sheet) -> Factsheet:
     features = sheet.protocol_features, sheet.agv_protocol_features
     actions = [one for x in features for one in (*x.agv_actions, *x.mobile_robot_actions)]
     at_nodes = [one.action_type for one in actions if 'NODE' in one.action_scopes]
-    limits = sheet.protocol_limits
-    lengths = _stated(limits, 'maxArrayLens', 'maximumArrayLengths')
-    timing = _stated(limits, 'timing')
+    limits = limits_of(sheet)
     return Factsheet(
-        speed=size.speed_max or size.maximum_speed,
+        speed=limits.speed,
         radius_m=body_m and max(body_m, size.length / 2, _radius_m(loads.load_sets)),
         lacks_outline=bool(body_m) and not corners,
         most_loads=len(loads.load_positions),
         payload_kg=kind.max_load_mass or kind.maximum_load_mass,
         actions=tuple(at_nodes[:MOST_ACTIONS]),
-        most_nodes=_most_nodes(lengths.get('ordernodes', 0), lengths.get('orderedges', 0)),
-        most_base=_most_nodes(
-            lengths.get('statenodestates', 0), lengths.get('stateedgestates', 0)
-        ),
-        order_interval_s=timing.get('minorderinterval') or timing.get('minimumorderinterval', 0.0),
+        most_nodes=limits.most_nodes,
+        most_base=limits.most_base,
+        order_interval_s=limits.order_interval_s,
+        id_digits=limits.id_digits,
+        ignores_speed_limits=not limits.takes(SPEED),
+        unmet=limits.unmet,
     )
-
-
-def _stated(limits: object, *names: str) -> dict[str, float]:
-    """The limits of a section, by the letters of their names, since bridges cannot write a dot
-    in one. What is malformed is left out, so that the rest of the factsheet still counts."""
-    sections = (limits.get(name) for name in names) if isinstance(limits, dict) else ()
-    return {
-        ''.join(filter(str.isalpha, key)).lower(): float(value)
-        for section in sections
-        if isinstance(section, dict)
-        for key, value in section.items()
-        if type(value) in (int, float) and 0 < value < 2**32
-    }
-
-
-def _most_nodes(nodes: float, edges: float) -> int:
-    """0 if neither is limited. No vehicle can drive with fewer than two."""
-    return min((max(int(one), 2) for one in (nodes, edges and edges + 1) if one), default=0)

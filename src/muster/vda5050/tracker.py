@@ -11,14 +11,21 @@ from datetime import timezone
 
 from msgspec.structs import replace
 
-from muster.core.services.vehicles.types.messages import VehicleState
+from muster.core.services.vehicles.types.messages import (
+    FACTSHEET_REQUEST,
+    InstantAction,
+    VehicleState,
+)
+from muster.core.services.vehicles.types.short_ids import FEWEST_DIGITS, IdKind
 from muster.core.types import Pose2D, separation
 from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.vehicles.section import VehicleEntry
 from muster.vda5050.inference import EdgeHistory, PauseHistory
 from muster.vda5050.layout import OUTSIDE_M, Layout
+from muster.vda5050.limits import Limits
 from muster.vda5050.messages import (
     MOST_NODES,
+    ActionState,
     Message,
     Node,
     Order,
@@ -26,7 +33,7 @@ from muster.vda5050.messages import (
     State,
     Visualization,
 )
-from muster.vda5050.reading import state_of
+from muster.vda5050.reading import MOST_ACTIONS, state_of
 from muster.vda5050.spelling import Spelling
 
 CLOCK_SET_BACK_S = 2.0
@@ -75,6 +82,9 @@ class Tracker:
     def __init__(self, vehicle: VehicleEntry) -> None:
         self.vehicle = vehicle
         self.spelling = Spelling(vehicle.version, vehicle.dialect)
+        self.limits = Limits()
+        self._long_ids: dict[str, str] = {}
+        """Of the newest instant actions that were sent with a short one."""
         self._dialect = vehicle.dialect or Dialect()
         self._pauses, self._edges = PauseHistory(self._dialect), EdgeHistory()
         self.map_id: str | None = None
@@ -100,12 +110,34 @@ class Tracker:
         ends = (separation(state.pose, at) for at in state.edge if state.pose)
         return max((state.off_node_m or 0.0, *ends))
 
+    def with_fitting_id(self, action: InstantAction) -> InstantAction:
+        """An instant action as it is sent. States then show it with its own id again."""
+        # Until the factsheet is known, the request for it has an id that every vehicle takes.
+        is_blind = action.type == FACTSHEET_REQUEST and not self.limits.id_digits
+        limits = Limits(id_length=FEWEST_DIGITS, has_numeric_ids=True) if is_blind else self.limits
+        if (short := limits.fitting(IdKind.INSTANT_ACTION, action.id)) != action.id:
+            self._long_ids[short] = action.id
+            if len(self._long_ids) > MOST_ACTIONS:
+                del self._long_ids[next(iter(self._long_ids))]
+        return replace(action, id=short)
+
+    def _with_long_ids(self, states: tuple[ActionState, ...]) -> tuple[ActionState, ...]:
+        ids = self._long_ids
+        return tuple(
+            replace(x, action_id=ids[x.action_id]) if x.action_id in ids else x for x in states
+        )
+
     def reconnected(self) -> None:
         """The vehicle may have restarted with another time on its clock."""
         self._states, self._positions = Freshness(), Freshness()
 
     def take_state(self, message: State, layout: Layout, now: float) -> VehicleState:
         """Return what a state says, with what other messages have added to it."""
+        message = replace(
+            message,
+            action_states=self._with_long_ids(message.action_states),
+            instant_action_states=self._with_long_ids(message.instant_action_states),
+        )
         position = message.agv_position or message.mobile_robot_position
         pose = self._pose(position, message.last_node_id, layout)
         _require_near(message.node_states, layout)

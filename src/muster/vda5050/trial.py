@@ -28,6 +28,7 @@ from muster.core.services.vehicles.types.messages import (
     VehicleOrder,
     VehicleState,
 )
+from muster.core.services.vehicles.types.short_ids import IdKind
 from muster.core.types import Pose2D
 from muster.runtime.files.vehicles.dialect import CONTROLS, PRESETS, Dialect
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
@@ -144,7 +145,7 @@ class Trial:
         """An order from where the vehicle stands to a second node."""
         here = self._state.pose
         assert here is not None
-        name = next(self._ids)
+        name = self._codec.limits_of(self._vehicle.name).fitting(IdKind.ORDER, next(self._ids))
         nodes = (OrderNode('', 0, here, True), _ahead(name, here, 2, not has_horizon))
         order = VehicleOrder(name, 0, nodes)
         is_taken = yield from self._ask(order, lambda: self._state.order_id == name)

@@ -16,16 +16,30 @@ from msgspec.structs import replace
 from muster.core.services.vehicles.types.messages import (
     AT_NODE_M,
     AT_START_M,
+    STATE_REQUEST,
     Action,
     InstantAction,
     OrderNode,
     VehicleOrder,
 )
+from muster.core.services.vehicles.types.short_ids import IdKind
+from muster.core.types import separation
 from muster.runtime.files.vehicles.dialect import Dialect
 from muster.vda5050.layout import Layout
+from muster.vda5050.limits import (
+    DEVIATION_THETA,
+    DEVIATION_XY,
+    LENGTH,
+    POSITION,
+    SPEED,
+    THETA,
+    Limits,
+)
 
 Json = dict[str, Any]
 MOST_KEPT = 10
+AT_ACTION = 0.05
+"""[rad] that a vehicle may be turned off at an action, if it has to be told."""
 
 
 def order_fields(
@@ -45,8 +59,11 @@ def order_fields(
     if not (dialect.horizon or order.nodes[-1].is_released):
         order = replace(order, nodes=tuple(x for x in order.nodes if x.is_released), action=None)
 
+    limits = layout.limits
+    needs_turn = dialect.theta == 'always' or limits.required & {THETA, DEVIATION_THETA}
+
     def node_id(node: OrderNode) -> str:
-        return layout.node_id(node.place) if node.place else f'{order.id}-start'
+        return layout.node_id(node.place or f'{order.id}-start')
 
     nodes: list[Json] = [
         {
@@ -60,7 +77,7 @@ def order_fields(
                 **_deviation(
                     version, dialect, AT_NODE_M if node.sequence else AT_START_M + off_node_m
                 ),
-                **(_any_turn(node) if dialect.theta == 'always' else {}),
+                **(_any_turn(node) if needs_turn else {}),
             },
             'actions': [],
         }
@@ -72,23 +89,39 @@ def order_fields(
     if order.action is not None and order.nodes[-1].sequence:
         nodes[-1]['nodePosition']['theta'] = math.remainder(order.nodes[-1].pose.yaw, math.tau)
         nodes[-1]['nodePosition'].pop('allowedDeviationTheta', None)
+        if DEVIATION_THETA in limits.required:
+            nodes[-1]['nodePosition']['allowedDeviationTheta'] = AT_ACTION
+    for node in nodes:
+        at = node.pop('nodePosition')
+        if limits.takes(POSITION):
+            node['nodePosition'] = {k: x for k, x in at.items() if _is_taken(k.lower(), limits)}
     edges = []
     for a, b in pairwise(order.nodes):
         edge: Json = {
-            'edgeId': layout.edge_id(a.place, b.place) or f'{node_id(a)}-{node_id(b)}',
+            'edgeId': layout.edge_id(a.place, b.place)
+            or limits.fitting(IdKind.EDGE, f'{node_id(a)}-{node_id(b)}'),
             'sequenceId': b.sequence - 1,
             'released': b.is_released,
             'actions': [],
         }
         if version != '3.0':
             edge |= {'startNodeId': node_id(a), 'endNodeId': node_id(b)}
-        if 0 < b.speed < math.inf:
-            edge['maximumSpeed' if version == '3.0' else 'maxSpeed'] = b.speed
+        speed = b.speed if 0 < b.speed < math.inf else limits.speed * (SPEED in limits.required)
+        # Routes avoid limits that a vehicle cannot take. Should one remain, it must refuse that.
+        if speed and (limits.takes(SPEED) or speed < limits.speed):
+            edge['maximumSpeed' if version == '3.0' else 'maxSpeed'] = speed
+        if LENGTH in limits.required:
+            edge['length'] = sum(
+                separation(*x)
+                for x in pairwise((a.pose, *layout.bends(node_id(a), node_id(b)), b.pose))
+            )
         edges.append(edge)
     return {'orderId': order.id, 'orderUpdateId': order.update, 'nodes': nodes, 'edges': edges}
 
 
-def instant_fields(action: InstantAction, version: str, dialect: Dialect, kept: int = 0) -> Json:
+def instant_fields(
+    action: InstantAction, version: str, dialect: Dialect, limits: Limits, kept: int = 0
+) -> Json:
     """The body of an instant action.
 
     A vehicle of 3.0 keeps the states of instant actions until it is told to clear them. `kept`
@@ -97,12 +130,20 @@ def instant_fields(action: InstantAction, version: str, dialect: Dialect, kept: 
     name, blocking = dialect.name_of(action.type), dialect.blocking.get(action.type, 'NONE')
     listed = [{'actionId': action.id, 'actionType': name, 'blockingType': blocking}]
     if version == '3.0' and kept >= MOST_KEPT:
-        clear = {'actionId': f'{action.id}-clear', 'actionType': 'clearInstantActions'}
-        listed.insert(0, clear | {'blockingType': 'NONE'})
+        clear_id = limits.fitting(IdKind.INSTANT_ACTION, f'{action.id}-clear')
+        clear = {'actionId': clear_id, 'actionType': 'clearInstantActions', 'blockingType': 'NONE'}
+        if limits.most_instant_actions != 1:
+            listed.insert(0, clear)
+        elif action.type == STATE_REQUEST:  # Clearing them causes a state too.
+            listed = [clear]
     if version == '2.0' and dialect.schema_keys:
         listed[0]['actionName'] = name  # The schema of 2.0 differs from its text.
     both = dialect.instant_key == 'both'
     return dict.fromkeys(('actions', 'instantActions') if both else (dialect.instant_key,), listed)
+
+
+def _is_taken(key: str, limits: Limits) -> bool:
+    return key not in (THETA, DEVIATION_XY, DEVIATION_THETA) or limits.takes(key)
 
 
 def _deviation(version: str, dialect: Dialect, metres: float) -> Json:

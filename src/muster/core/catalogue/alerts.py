@@ -386,8 +386,8 @@ MEMBER_ALERTS = {
         'Restore what the alert names, or cancel the task',
     ),
     'vehicle_message_dropped': AlertKind(
-        'A message about a vehicle was malformed, too large or stale. It ends after 60 s without '
-        'another',
+        'A message about a vehicle was malformed, too large or stale, or an order exceeded its '
+        'factsheet. It ends after 60 s without another',
         "Correct the vehicle's messages, or its entry in the team file, as the alert says",
     ),
 }

@@ -351,7 +351,8 @@ class Driver:
         lanes, at = mover.lanes, mover.held[-1]
         place = next((x for x in mover.entries if lanes.is_at(at, x)), '')
         pose = lanes.roadmap.places[place] if place else lanes.floor.pose(self._level, at)
-        return orders.first_release(record, state, place, lanes.roadmap.on_level(pose))
+        digits = self.factsheet.id_digits
+        return orders.first_release(record, state, place, lanes.roadmap.on_level(pose), digits)
 
 
 def _room_m(record: VehicleRecord, lanes: VehicleLanes) -> float:

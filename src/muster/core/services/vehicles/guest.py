@@ -209,6 +209,8 @@ class Guest:
         for error in state.errors:
             if error.is_fatal:
                 return f'has a fatal error: {error.words[:200]}'
+        if unmet := self.driver.factsheet.unmet:
+            return f'demands {unmet} in its factsheet; change that, or set control: watch'
         if not state.is_automatic:
             return 'is not in automatic mode'
         if state.pose is None:

@@ -37,16 +37,24 @@ class VehicleLanes:
     roadmap : with the conditions that apply to the vehicle.
     barred : the lanes that no vehicle uses.
     bends : the places that only shape a curved edge, so that a vehicle cannot stop at them.
+    unbraked_speed : [m/s] of a vehicle that takes no speed limits, and so keeps off slower lanes.
     """
 
     def __init__(
-        self, roadmap: Roadmap, floor: FloorGraph, barred: Collection[Lane], bends: Collection[str]
+        self,
+        roadmap: Roadmap,
+        floor: FloorGraph,
+        barred: Collection[Lane],
+        bends: Collection[str],
+        unbraked_speed: float = 0.0,
     ) -> None:
         self.roadmap, self.floor, self.bends = roadmap, floor, bends
         self.points = {name: floor.point(at) for name, at in roadmap.places.items()}
         self._arcs: dict[str, dict[str, float]] = {name: {} for name in self.points}
         for a, b, metres in roadmap.lane_costs():
-            if lane(a, b) not in barred:
+            poses = (roadmap.on_level(roadmap.places[name]) for name in (a, b))
+            is_too_slow = unbraked_speed and 0 < self.speed_limit(*poses) < unbraked_speed
+            if lane(a, b) not in barred and not is_too_slow:
                 self._arcs[a][b] = metres
         self._nodes = [name for name in self.points if name not in bends]
         self._node_points = np.array([self.points[name] for name in self._nodes])

@@ -26,6 +26,7 @@ from muster.core.services.vehicles.types.messages import (
     VehicleState,
 )
 from muster.core.services.vehicles.types.records import Release, VehicleRecord
+from muster.core.services.vehicles.types.short_ids import IdKind, is_short_order, short_id
 from muster.core.types import Pose2D, separation
 
 MOST_HORIZON = 64
@@ -133,6 +134,8 @@ def refusal_of(order: Release, state: VehicleState) -> str:
 
 def cancel_id(order_id: str) -> str:
     """The id of the instant action that cancels an order."""
+    if is_short_order(order_id):
+        return short_id(IdKind.CANCELLATION, int(order_id), len(order_id))
     return f'{order_id}-cancel'
 
 
@@ -167,10 +170,14 @@ def overrun(order: Release, state: VehicleState) -> tuple[Pose2D, ...]:
     return tuple(ahead[:1]) if separation(state.pose, end.pose) > ON_LANE_M else ()
 
 
-def first_release(record: VehicleRecord, state: VehicleState, place: str, at: Pose2D) -> Release:
+def first_release(
+    record: VehicleRecord, state: VehicleState, place: str, at: Pose2D, id_digits: int = 0
+) -> Release:
     """The next order, with nothing but the node on which the vehicle stands."""
     nodes = (OrderNode(place, 0, at, True),)
-    return Release(id=record.order_id(record.orders + 1), nodes=nodes, previous_id=state.order_id)
+    return Release(
+        id=record.order_id(record.orders + 1, id_digits), nodes=nodes, previous_id=state.order_id
+    )
 
 
 def next_update(order: Release, state: VehicleState) -> Release:
@@ -218,5 +225,6 @@ def extended(
     is_whole = len(told) == len(route)
     # A horizon may be replaced, so the id names the node: no action of another has the same.
     name = f'{order.id}-{nodes[-1].sequence}-{action[0]}' if action else ''
+    name = short_id(IdKind.ACTION, name, len(order.id)) if is_short_order(order.id) else name
     last = Action(name, *action) if action and is_whole else None
     return replace(order, nodes=tuple(nodes), action=last, is_for_work=is_for_work and is_whole)

@@ -49,8 +49,9 @@ class VehiclePlans:
         return bool(starts) and not lanes.connects(starts, place)
 
     @property
-    def _basis(self) -> tuple[object, float]:
-        return self._config.site_version, self._ledger.vehicles[self._vehicle.name].radius_m
+    def _basis(self) -> tuple[object, float, float]:
+        record = self._ledger.vehicles[self._vehicle.name]
+        return self._config.site_version, record.radius_m, record.unbraked_speed
 
     def _lanes_under(
         self,
@@ -59,6 +60,7 @@ class VehiclePlans:
         areas: frozenset[str],
         site_version: object,
         radius_m: float,
+        unbraked_speed: float,
     ) -> VehicleLanes:
         config, vehicle, roadmap = self._config, self._vehicle, self._config.roadmap
         assert config.floor is not None
@@ -71,7 +73,7 @@ class VehiclePlans:
         inside = {name for name, at in roadmap.places.items() if zones and zones.at(at)}
         barred.update(ends for ends in roadmap.lanes if not inside.isdisjoint(ends))
         own = roadmap.copy().under(RouteConditions(closed, blockers, rules=rules))
-        return VehicleLanes(own, config.floor, barred, config.bends)
+        return VehicleLanes(own, config.floor, barred, config.bends, unbraked_speed)
 
     def legs(self, spec: TaskSpec) -> tuple[Leg, ...]:
         """The legs of a task; CannotDoError if it has none for this vehicle."""

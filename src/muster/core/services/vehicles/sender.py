@@ -131,7 +131,9 @@ class Sender:
             self._unplugging = (min(self._unplugging[0], now), {sent, *self._unplugging[1]})
         if order is not None:
             is_awaited |= self._send_order(order, state, heard.state_at, now)
-        elif state.nodes_left and state.order_id.startswith(ORDER_PREFIX):
+        elif state.nodes_left and (
+            state.order_id.startswith(ORDER_PREFIX) or record.number_of(state.order_id)
+        ):
             self._repeat(messages.CANCEL_ORDER, now)  # the ledger has forgotten that order
         is_parked = record.halt is Halt.WANTED and state.is_paused and not state.is_driving
         is_awaited |= record.halt is Halt.WANTED and not is_parked

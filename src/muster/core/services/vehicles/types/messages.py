@@ -113,6 +113,12 @@ class Factsheet(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, t
     """Nodes in its base."""
     order_interval_s: float = 0.0
     """[s] at least between two orders or updates."""
+    id_digits: int = 0
+    """Of the ids of its orders and actions, if it needs short ones."""
+    ignores_speed_limits: bool = False
+    """An edge of its orders cannot have a speed."""
+    unmet: str = ''
+    """What it demands, and no order of the team has."""
 
 
 class Connection(msgspec.Struct, frozen=True, tag='connection'):

@@ -67,6 +67,8 @@ def described(
         quantities=({PAYLOAD: payload} if payload else {}) | dict(config.quantities),
         motion={'speed': MEAN_OVER_TOP * speed, 'battery_j': ENDLESS_J, 'battery_reserve': 0.0},
     )
+    if factsheet is not None:
+        known = replace(known, unbraked_speed=max(speed, sheet.speed) * sheet.ignores_speed_limits)
     return replace(known, profile=profile, speed=speed, actions=actions)
 
 

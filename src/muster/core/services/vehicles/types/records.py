@@ -10,9 +10,12 @@ import enum
 import msgspec
 
 from muster.core.services.vehicles.types.messages import Action, OrderNode, VehicleOrder
+from muster.core.services.vehicles.types.short_ids import IdKind, is_short_order, short_id
 from muster.core.types import RobotProfile, TaskId
 
 ORDER_PREFIX = 'muster-'
+NEAR_ORDERS = 100
+"""A short id is the team's if it is within so many orders of the newest."""
 
 
 class Release(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -108,6 +111,8 @@ class VehicleRecord(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tru
     most_loads: int = 1
     speed: float
     """[m/s] at most."""
+    unbraked_speed: float = 0.0
+    """[m/s] that it may reach on any edge, if it takes no speed limits; otherwise 0."""
     actions: dict[str, str] = {}
     """The action type for each kind of task."""
     orders: int = 0
@@ -127,11 +132,18 @@ class VehicleRecord(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tru
     def open_order(self) -> Release | None:
         return self.order if self.order and not self.order.is_over else None
 
-    def order_id(self, number: int) -> str:
+    def order_id(self, number: int, digits: int = 0) -> str:
+        """With `digits`, a short id."""
+        if digits:
+            return short_id(IdKind.ORDER, self.epoch + number, digits)
         return f'{ORDER_PREFIX}{self.epoch:x}-{number}'
 
     def number_of(self, order_id: str) -> int:
         """The number of one of its orders; 0 for any other id."""
+        if is_short_order(order_id):
+            first = max(self.orders - NEAR_ORDERS, 0)
+            later: int = (int(order_id) - self.epoch - first) % 10 ** (len(order_id) - 1)
+            return first + later if later <= 2 * NEAR_ORDERS else 0
         start, _, digits = order_id.rpartition('-')
         is_own = start == f'{ORDER_PREFIX}{self.epoch:x}' and digits.isdecimal()
         return int(digits) if is_own and len(digits) < 20 else 0
