@@ -56,7 +56,10 @@ function addPress(space) {
       change({ Job: value, JobDone: value, Cycles: memory.Cycles + (value !== memory.Job) });
       return ua.StatusCodes.Good;
     },
-    Program: ({ value }) => (change({ Program: value }), ua.StatusCodes.Good),
+    Program: ({ value }) => {
+      change({ Program: Math.min(value, 9000) });
+      return value > 9000 ? ua.StatusCodes.GoodClamped : ua.StatusCodes.Good;
+    },
   };
   for (const [name, dataType] of Object.entries(TYPES)) {
     const value = {

@@ -324,3 +324,9 @@ def test_values_are_compared_with_the_types_of_their_nodes(cell, press, tmp_path
     mistakes = cell.call(remap(cell, press, tmp_path, fields).mistakes('press'))
     at = [one.split(': ')[1].rpartition('.')[2] for one in mistakes]
     assert at == ['ready', 'write', 'done', 'failed', 'arguments']
+
+
+def test_a_value_that_the_server_clamps_starts_nothing(cell, press):
+    cell.order('cycle', program=9001)
+    cell.until_command('unknown')
+    assert (press['Program'], press['Cycles']) == (9000, 0)

@@ -29,8 +29,15 @@ from muster.equipment.device import (
     parameters_of,
 )
 from muster.equipment.opc_ua_checks import type_mistakes
-from muster.equipment.opc_ua_session import ANSWER_S, Session
-from muster.equipment.opc_ua_values import good_value, highest_number, plain, shows, variant
+from muster.equipment.opc_ua_session import ANSWER_S, Session, variant_type
+from muster.equipment.opc_ua_values import (
+    good_value,
+    highest_number,
+    plain,
+    shows,
+    status_name,
+    variant,
+)
 from muster.runtime.equipment_file import CommandEntry, MappingEntry, MethodEntry
 from muster.runtime.files.call_entry import PARAMETER, is_reference
 
@@ -42,6 +49,7 @@ REFUSALS = (
     *('BadUserAccessDenied', 'BadNotWritable', 'BadWriteNotSupported', 'BadTypeMismatch'),
     *('BadOutOfRange', 'BadNotExecutable', 'BadMethodInvalid', 'BadInvalidArgument'),
     *('BadArgumentsMissing', 'BadTooManyArguments', 'BadInvalidState', 'BadNotImplemented'),
+    *('BadSecurityModeInsufficient', 'BadAttributeIdInvalid', 'BadRequiresLock', 'BadLocked'),
 )
 """These prove that a write or call had no effect. A gateway's BadTimeout, say, does not."""
 
@@ -171,9 +179,9 @@ class OpcUaDevice:
         requests: list[tuple[str, Any]] = []
         for name, value in values.items():
             node = client.get_node(self._session.node_id(name))
-            typed = variant(resolve(value), await node.read_data_type_as_variant_type(), name)
-            # Many controllers refuse a write that carries a timestamp.
-            requests.append((name, partial(node.write_value, ua.DataValue(typed))))
+            kind = await variant_type(client.get_node(await node.read_data_type()))
+            typed = variant(resolve(value), kind, name)
+            requests.append((name, partial(_write_exactly, node, name, typed)))
         return requests
 
     def _mapped(self, command: StationCommand) -> tuple[CommandEntry, Callable[[Any], Any]]:
@@ -230,7 +238,7 @@ class OpcUaDevice:
             try:
                 return await asyncio.wait_for(request(), ANSWER_S)
             except ua.UaStatusCodeError as error:
-                status = ua.StatusCode(error.code).name
+                status = status_name(error.code)
                 kind = CommandError if status in REFUSALS else UnreachableError
                 raise kind(f'the server answers {status} for {node}') from error
 
@@ -262,11 +270,22 @@ class OpcUaDevice:
     def _flaw(self, at: str, node: str, data: Any) -> str:
         if data.StatusCode.is_good():
             return ''
-        if data.StatusCode.name in MISSING:
+        if (status := status_name(data.StatusCode.value)) in MISSING:
             return self._locate(
                 f'{at}: the server has no node {node}; load its program, or correct the id'
             )
-        return f'{node} has the quality {data.StatusCode.name}; check the equipment'
+        return f'{node} has the quality {status}; check the equipment'
+
+
+async def _write_exactly(node: Any, name: str, value: ua.Variant) -> None:
+    # Many controllers refuse a write that carries a timestamp.
+    write = ua.WriteValue(node.nodeid, ua.AttributeIds.Value, Value=ua.DataValue(value))
+    (status,) = await node.write_params(ua.WriteParameters([write]))
+    status.check()
+    if status_name(status.value) == 'GoodClamped':
+        raise UnreachableError(
+            f'{name} took another value than {value.Value!r:.40}; check its range'
+        )
 
 
 def _state_of(entry: MappingEntry, data: Mapping[str, Any]) -> tuple[StationState, str]:

@@ -16,14 +16,16 @@ from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from typing import Any
+from urllib.parse import unquote
 
 from asyncua import Client, ua
-from asyncua.common.ua_utils import data_type_to_variant_type
+from asyncua.common.ua_utils import data_type_to_variant_type, get_base_data_type
 from asyncua.crypto import security_policies, uacrypto
 from cryptography import x509
 
 from muster.core.types import MusterError
 from muster.equipment.device import UnreachableError
+from muster.equipment.opc_ua_values import good_value
 from muster.runtime.equipment_file import CERTIFICATE_FILES, ServerEntry
 from muster.runtime.size_limit import read_limited
 
@@ -33,6 +35,11 @@ RETRY_S, LOGIN_RETRY_S = 1.0, 30.0
 IDLE_S = 10.0
 """[s] after which an unused session is closed, by the link or else by the server."""
 _NAMESPACES = ua.NodeId.from_string('i=2255')
+_SERVER_STATE, _MOST_PER_READ = map(ua.NodeId.from_string, ('i=2259', 'i=11705'))
+_NOT_WORKING = {1: 'Failed', 2: 'NoConfiguration', 3: 'Suspended', 4: 'Shutdown', 5: 'Test'}
+"""States of a server (Part 5). In `Test`, values look good but the outputs are disconnected."""
+_ABSTRACT = {26: ua.VariantType.Double, 27: ua.VariantType.Int64, 28: ua.VariantType.UInt64}
+"""For Number, Integer and UInteger, which take any of their subtypes."""
 _LOGIN = 'check the username and the password'
 _TRUST = 'have the server trust certificate_file, and check server_certificate_file'
 _REMEDIES = {
@@ -51,6 +58,7 @@ class Session:
         self._entry, self._folder = entry, folder
         self._client: Any = None
         self._namespaces: list[str] = []
+        self._most_per_read = 0
         self._opening = asyncio.Lock()
         self._problem = ''
         self._retry_at = self._used_at = -math.inf
@@ -80,6 +88,7 @@ class Session:
         if text.startswith('ns'):
             namespace, _, text = text.partition(';')
             key, _, name = namespace.partition('=')
+            name = name if name in self._namespaces else unquote(name)  # Part 6: `;` is `%3B`.
             if key == 'nsu' and name not in self._namespaces:
                 return ua.NodeId()
             index = self._namespaces.index(name) if key == 'nsu' else int(name)
@@ -88,28 +97,43 @@ class Session:
         return ua.NodeId.from_string(f'ns={index};{text}')
 
     async def read(self, nodes: Iterable[str], attribute: str = 'Value') -> dict[str, Any]:
-        """Return the `DataValue` of each node, all from one request."""
+        """Return the `DataValue` of each node, from one request if the server takes so many."""
         names = list(dict.fromkeys(nodes))
         if not names:
             return {}
         async with self.connected() as client:
             while True:
                 # A controller adds or moves a namespace when its program is loaded.
-                used, request = self._namespaces, ua.ReadParameters()
-                request.NodesToRead = [
-                    ua.ReadValueId(_NAMESPACES, ua.AttributeIds.Value),
+                used = self._namespaces
+                *found, state, present = await self._read(
+                    client,
                     *(ua.ReadValueId(self.node_id(x), ua.AttributeIds[attribute]) for x in names),
-                ]
-                present, *found = await asyncio.wait_for(client.uaclient.read(request), ANSWER_S)
+                    *(
+                        ua.ReadValueId(x, ua.AttributeIds.Value)
+                        for x in (_SERVER_STATE, _NAMESPACES)
+                    ),
+                )
                 present.StatusCode.check()
+                if trouble := _NOT_WORKING.get(good_value(state)):
+                    raise UnreachableError(
+                        f'{self._entry.url} is in the state {trouble}; set it running'
+                    )
                 if present.Value.Value == used:
                     return dict(zip(names, found, strict=True))
                 self._namespaces = present.Value.Value
 
+    async def _read(self, client: Any, *nodes: Any) -> list[Any]:
+        found, most = [], self._most_per_read or len(nodes)
+        for start in range(0, len(nodes), most):
+            request = ua.ReadParameters(NodesToRead=list(nodes[start : start + most]))
+            found += await asyncio.wait_for(client.uaclient.read(request), ANSWER_S)
+        return found
+
     async def type_of(self, node: str) -> ua.VariantType:
         """Return the type of a variable."""
         async with self.connected() as client:
-            return await client.get_node(self.node_id(node)).read_data_type_as_variant_type()
+            data_type = await client.get_node(self.node_id(node)).read_data_type()
+            return await variant_type(client.get_node(data_type))
 
     async def inputs_of(self, method: str) -> list[tuple[str, ua.VariantType]]:
         """Return the names and types of a method's arguments."""
@@ -119,7 +143,7 @@ class Session:
             except ua.uaerrors.BadNoMatch:
                 return []
             return [
-                (one.Name, await data_type_to_variant_type(client.get_node(one.DataType)))
+                (one.Name, await variant_type(client.get_node(one.DataType)))
                 for one in await inputs.read_value() or ()
             ]
 
@@ -142,6 +166,10 @@ class Session:
             try:
                 await client.connect()
                 self._namespaces = await client.get_namespace_array()
+                (most,) = await self._read(
+                    client, ua.ReadValueId(_MOST_PER_READ, ua.AttributeIds.Value)
+                )
+                self._most_per_read = good_value(most) or 0
             except Exception as error:
                 self._note(error)
                 await _disconnect(client)
@@ -206,6 +234,12 @@ class Session:
             raise UnreachableError(
                 f'{field} {path} cannot be read ({error.strerror}); copy it to each member'
             ) from error
+
+
+async def variant_type(data_type: Any) -> ua.VariantType:
+    """Return the type in which values of a data type's node are written."""
+    base = await get_base_data_type(data_type)
+    return _ABSTRACT.get(base.nodeid.Identifier) or await data_type_to_variant_type(base)
 
 
 async def _disconnect(client: Any) -> None:

@@ -20,6 +20,7 @@ from asyncua import ua
 from muster.equipment.device import CommandError
 
 _BYTES = {'SByte': 'Int8', 'Byte': 'UInt8'}
+_OWN_TYPES = {bool: 'Boolean', int: 'Int64', float: 'Double', str: 'String'}
 _LARGEST = {'Float': 3.4e38, 'Double': 1.7e308}
 
 
@@ -43,6 +44,8 @@ def plain(value: Any) -> Any:
 def variant(value: Any, kind: ua.VariantType, target: str) -> ua.Variant:
     """Give a value exactly the type of its target, as servers demand, or raise `CommandError`."""
     is_number = type(value) in (int, float)
+    if kind.name == 'Variant':  # BaseDataType takes any type.
+        kind = ua.VariantType[_OWN_TYPES.get(type(value), 'Variant')]
     if whole := _whole_numbers(kind):
         if is_number and whole.start <= value < whole.stop and value == int(value):
             return ua.Variant(int(value), kind)
@@ -54,10 +57,17 @@ def variant(value: Any, kind: ua.VariantType, target: str) -> ua.Variant:
     raise CommandError(f'{target} has the type {kind.name}, which cannot hold {value!r:.40}')
 
 
+def status_name(code: int) -> str:
+    """Return the name of a status code. Its lower half holds only flags (Part 4, StatusCode)."""
+    return str(ua.StatusCode(code & 0xFFFF0000).name)
+
+
 def good_value(data: Any) -> Any:
     """Return the plain content of a `DataValue`, or None unless its quality is good."""
     if not (data.StatusCode.is_good() and data.Value):
         return None
+    if data.Value.Value is None and data.Value.VariantType.name == 'String':
+        return ''  # Servers send an empty text as null.
     return _as_held(plain(data.Value.Value), data.Value.VariantType)
 
 
