@@ -31,7 +31,7 @@ MOST_LIKE_UTF8 = 0.05
 _UNLIKELY = re.compile(
     r'[a-z][\u0370-\u06ff]|[\u0370-\u06ff][a-z]|[a-z][À-ÖØ-Þ]|[À-ÿ]{4}|[\u2500-\u25ff\uff61-\uff9f]'
     r'|[a-zA-Z][^\w\0-\x7f\xa0’´–—…°®™»×][a-z]|[ƒª¹³¿¼¾£¯][a-zA-Z]|[ðþÐÞ]|iæ\b|ñ(?![aeiouáéíóú])'
-    r'|[a-zA-Z][\u2e80-\U0002ffff][a-z]'
+    r'|[a-zA-Z][\u2e80-\U0002ffff][a-z]|[a-zA-Z][ŽŠŸ”][a-zà-ÿ]|aáe'
 )
 """Marks of a wrong code page that chardet misses in a short text, such as two scripts or a symbol
 within a word."""
