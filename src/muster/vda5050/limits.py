@@ -103,7 +103,7 @@ def limits_of(sheet: Sheet) -> Limits:
     stated = {_letters(key): value for one in sections for key, value in one.items()}
 
     def limit(*names: str) -> float:
-        values = (stated.get(name) for name in names)
+        values = (stated.get(name, 0) for name in names)
         return next((x for x in values if type(x) in (int, float) and 0 < x < 2**32), 0)
 
     size = int(limit('msglen', 'maxmessagelength'))
