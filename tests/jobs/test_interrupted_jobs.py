@@ -8,9 +8,8 @@ import math
 import pytest
 from tests.virtual_plant import ROTATES, Plant, Work, step, work, write_plant
 
-from muster.core.missions import CUT_SHORT
 from muster.core.types import Outcome
-from muster.execution.skills import SkillStep
+from muster.execution.skills import SkillStep, Trouble
 from muster.simulation.bodies.hands import Hands
 from muster.testing import VirtualTeam
 
@@ -117,7 +116,7 @@ def test_an_interrupted_grasp_loses_no_load(
 
 @pytest.mark.parametrize('optional', [False, True])
 def test_a_once_goal_that_was_cut_short_has_an_unknown_outcome(tmp_path, monkeypatch, optional):
-    end = SkillStep(outcome=Outcome.TASK_FAILED, detail=f'dose {CUT_SHORT}')
+    end = SkillStep(outcome=Outcome.TASK_FAILED, detail='in any words', trouble=Trouble.CUT_SHORT)
     monkeypatch.setattr(Work, 'step', lambda *_: end)
     with Plant(tmp_path) as plant:
         order = plant.client.submit_mission([work('a', once=True, optional=optional)], retries=0)

@@ -8,11 +8,10 @@ from types import SimpleNamespace
 import pytest
 from tests.ros.test_call_mapping import ACTION, load
 
-from muster.core.missions import CUT_SHORT
 from muster.core.types import Outcome, Pose2D, Stop, TaskSpec
 from muster.execution.authority import Authority
 from muster.execution.execution import Execution, Limits
-from muster.execution.skills import BodyView, SkillStep, Twist2D
+from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.ros.base.conversions import spec_from_msg, spec_to_msg
 from muster.ros.skills.calls.servers import Call, End
 from muster.ros.skills.calls.skill import Binding, CallSkill
@@ -55,7 +54,7 @@ def test_a_once_goal_has_failed_only_if_its_server_says_so(team_file, is_timeout
     skill = CallSkill(binding, TaskSpec(kind='own', once=True), world)
     skill.step(BODY)
     call.end = End(Outcome.TASK_FAILED, '', is_timeout)
-    assert (CUT_SHORT in skill.step(BODY).detail) == is_timeout
+    assert (skill.step(BODY).trouble is Trouble.CUT_SHORT) == is_timeout
 
 
 def test_the_walk_to_a_stop_is_half_of_its_progress(team_file):

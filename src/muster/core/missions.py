@@ -30,8 +30,6 @@ CLEANUP_OF = 'cleanup_of'
 """The label of a clean-up task that names its mission."""
 REVIVES = 'revives'
 """The label of a task that names the ended one whose work it goes on with."""
-CUT_SHORT = 'was interrupted, and a step marked once is not repeated'
-"""In the detail of a skill's failure, this says that its outcome is unknown."""
 STEP_ERROR = 'step_error'
 """The value that says why a step has failed."""
 RULES = (

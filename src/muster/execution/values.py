@@ -29,6 +29,7 @@ class Trouble(enum.IntEnum):
     NOT_POSSIBLE = 2, 'No robot could do the task as described'
     SKILL_BROKE = 3, 'The skill raised an error'
     NEEDS_HELP = 4, 'The skill asks for a person'
+    CUT_SHORT = 5, 'A call of a step marked `once` was interrupted, so its outcome is unknown'
     FELL = 10, 'The robot fell'
     NO_ODOMETRY = 11, 'The robot has no odometry'
     BLIND = 12, 'The camera shows nothing'

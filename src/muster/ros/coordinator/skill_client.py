@@ -190,6 +190,7 @@ class SkillClient:
                 self._task.attempt,
                 *how,
                 found_nothing=trouble == Trouble.NOT_FOUND,
+                is_cut_short=trouble == Trouble.CUT_SHORT,
             ),
             None,
         )

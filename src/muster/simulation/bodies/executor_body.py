@@ -478,9 +478,8 @@ class ExecutorBody(SimulatedBody):
         if files := self._authority.results.files:
             self.result_files += files.pop().contents.items()
         result = self._authority.results.take(work.task_id, work.attempt)
-        self.tell(
-            SkillEnded(work.task_id, work.attempt, *how, result, last.trouble is Trouble.NOT_FOUND)
-        )
+        facts = last.trouble is Trouble.NOT_FOUND, last.trouble is Trouble.CUT_SHORT
+        self.tell(SkillEnded(work.task_id, work.attempt, *how, result, *facts))
 
     def _report(self) -> None:
         if self.executor is None:

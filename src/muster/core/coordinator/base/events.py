@@ -164,6 +164,8 @@ class SkillEnded(msgspec.Struct, frozen=True):
     result: TaskResult | None = None
     found_nothing: bool = False
     """The load to pick up was not there."""
+    is_cut_short: bool = False
+    """The skill was interrupted in work that must not be repeated, so its outcome is unknown."""
 
 
 class SearchEnded(msgspec.Struct, frozen=True):

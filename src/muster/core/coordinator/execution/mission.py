@@ -26,7 +26,6 @@ from muster.core.ledger.commands import NoteStep
 from muster.core.ledger.task import REPORTED_FAILURES
 from muster.core.loads import takes_from_hands
 from muster.core.missions import (
-    CUT_SHORT,
     STEP_ERROR,
     from_step,
     is_same_step,
@@ -285,7 +284,7 @@ class MissionRun:
         return self._failures < self._current().retries and not event.is_impossible
 
     def _as_judged(self, event: SkillEnded) -> SkillEnded:
-        if self._current().once and CUT_SHORT in event.detail:
+        if self._current().once and event.is_cut_short:
             return replace(event, outcome=Outcome.STOPPED)
         is_stopped = event.outcome is Outcome.STOPPED and not self.running.stopping_because
         if not (self._has_timed_out and is_stopped):

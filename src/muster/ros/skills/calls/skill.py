@@ -16,7 +16,6 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from muster.core.missions import CUT_SHORT
 from muster.core.types import Outcome, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import (
@@ -25,6 +24,7 @@ from muster.execution.skills import (
     Skill,
     SkillFactory,
     SkillStep,
+    Trouble,
     Twist2D,
 )
 from muster.ros.base.steady import steady_now
@@ -89,9 +89,9 @@ class CallSkill(BackgroundSkill):
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
         if self._is_once and self._call is not None and _was_cut_short(self._call):
-            detail = f'{self._call.name} {CUT_SHORT}'
+            detail = f'{self._call.name} was interrupted, and a step marked once is not repeated'
             detail += f': {self._call.end.detail}' if self._call.end else ''
-            return self._end(Outcome.TASK_FAILED, detail)
+            return self._end(Outcome.TASK_FAILED, detail, Trouble.CUT_SHORT)
         if self._call.must_repeat if self._call is not None else self._was_suspended:
             self._begin_stop_again()
         if self._call is not None:
@@ -142,9 +142,11 @@ class CallSkill(BackgroundSkill):
                 return SkillStep(progress=progress, activity=activity)
         return self._end(call.end.outcome, call.end.detail)
 
-    def _end(self, outcome: Outcome, detail: str) -> SkillStep:
+    def _end(self, outcome: Outcome, detail: str, trouble: Trouble = Trouble.NONE) -> SkillStep:
         result = result_of(self._answers)
-        return SkillStep(progress=self._progress, outcome=outcome, detail=detail, result=result)
+        return SkillStep(
+            progress=self._progress, outcome=outcome, detail=detail, trouble=trouble, result=result
+        )
 
     def _advance(self, share: float) -> float:
         """The progress of the task when the current stop is done to this share."""
