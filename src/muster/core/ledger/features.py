@@ -101,7 +101,7 @@ class Feature(enum.IntFlag):
     Also `Task.findings`, `Cargo.is_kept` and `Station.occupants`."""
     KEPT_FACTS = enum.auto()
     """`RobotOrders.control`, the record of a revival, hand-overs of earlier attempts, the misses
-    of an ended task, and the parts of a kit."""
+    of an ended task, the parts of a kit, and `Task.cut_off`."""
     REACH = enum.auto()
     """`StationConfig.reach`, `SetFloor.in_reach`, `Step.may_stay`, `Access.containers` and
     `LedgerState.containers`."""

@@ -169,6 +169,8 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """What its robots have found at stations; see `muster.core.loads.FINDINGS`."""
     reached: dict[int, int] | msgspec.UnsetType = msgspec.UNSET
     """By earlier attempt: the step at which it has ended with a load."""
+    cut_off: dict[RobotId, int] | msgspec.UnsetType = msgspec.UNSET
+    """The attempt that each robot was working on when it was lost or restarted."""
     revives: TaskId | msgspec.UnsetType = msgspec.UNSET
     """The ended task whose work it goes on with. Clients see the label of this name."""
     revived_as: TaskId | msgspec.UnsetType = msgspec.UNSET

@@ -26,6 +26,7 @@ from muster.core.ledger.commands import (
     ReturnTask,
     TradeTasks,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.kits import kit_flaw
 from muster.core.ledger.missions import finish_step, needs_team_ledger, next_attempt
 from muster.core.ledger.setbacks import note_setback
@@ -243,6 +244,9 @@ def release_all(
     """Take all tasks but the kept ones from a robot, whose body is at none."""
     for task in state.held_by(robot):
         if task.id not in kept:
+            if task.state is TaskState.EXECUTING and state.all_have(Feature.KEPT_FACTS):
+                cut_off = {**(task.cut_off or {}), robot: task.attempt}
+                task = state.move(task, task.state, cut_off=cut_off)
             yield from _leave(state, task, robot, reason, at).changes
     for task in state.stopping_for(robot):
         if task.id not in kept:

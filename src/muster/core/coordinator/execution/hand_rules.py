@@ -76,12 +76,16 @@ class HandRules:
         roadmap, tasks = state.config.roadmap, state.replica.ledger.tasks.values()
         here = roadmap.on_level(state.report.pose)
         begun = (x for x in tasks if x.attempt and x.robot and x.state is not TaskState.DONE)
-        for task in sorted(begun, key=lambda one: -one.awarded_at):
+        me = state.config.me
+        # Several tasks may begin at one stop, but the robot was working on only one of them.
+        for task in sorted(
+            begun, key=lambda one: (me not in (one.cut_off or ()), -one.awarded_at)
+        ):
             index = task.progress.step if task.progress is not None else 0
             for step in steps_of(task.spec)[index : index + 1]:
                 at = roadmap.pose_of(step.stops[0]) if step.stops else None
                 if step.kind in (PICK, CARRY) and at and separation(at, here) < 2 * LIES_AT_M:
-                    attempt = task.attempt - task.is_held
+                    attempt = (task.cut_off or {}).get(me, task.attempt - task.is_held)
                     name = self._container_at(step.stops[0].place) or f'{UNNAMED} of {task.id}'
                     yield (
                         task.id,
