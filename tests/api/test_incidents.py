@@ -62,7 +62,7 @@ def alert(code, subject, text='it stands; see to it', kind='robot', **more):
     return Alert(robot=raiser, code=code, text=text, at=5.0, since=5.0, **names, **more)
 
 
-NO_LEADER = alert('no_leader', 'r1', 'no leader; nothing is heard of r2, r3')
+NO_LEADER = alert('no_leader', 'r1', involved=('r2', 'r3'))
 
 
 def test_the_table_knows_every_alert_and_names_nothing_unknown():
@@ -77,14 +77,18 @@ def test_the_table_knows_every_alert_and_names_nothing_unknown():
 @pytest.mark.parametrize('state', [known(), known(team(['r1'], r2='fallen'))])
 def test_no_alert_is_lost_or_shown_twice(state):
     codes = (*TEAM_ALERTS, *MEMBER_ALERTS, 'of_a_{user}')
-    alerts = [alert(code, robot, 'r1 r2') for code in codes for robot in ('r1', 'r2')]
+    alerts = [
+        alert(code, robot, involved=('r1', 'r2')) for code in codes for robot in ('r1', 'r2')
+    ]
     found = incidents(alerts, state)
     assert sorted(x.id for one in found for x in one.alerts) == sorted(x.id for x in alerts)
     assert all(one.title and one.next_step for one in found)
 
 
 def test_a_robot_without_radio_is_one_incident():
-    spot = alert('dead_spot', '5,0', 'r1 fell silent', 'area', where=Pose2D(5.0, 0.0))
+    spot = alert(
+        'dead_spot', '5,0', 'r1 fell silent', 'area', where=Pose2D(5.0, 0.0), involved=('r1',)
+    )
     alerts = [NO_LEADER, spot, alert('robot_down', 'r1')]
     (found,) = incidents(alerts, known(team(['r1'])), PLACES)
     assert (found.id, found.place, found.view_of) == ('silent:r1', '5 m from pharmacy', '')

@@ -245,10 +245,8 @@ def _equal(label: str, source: _Sign, target: _Sign, state: TeamState) -> bool:
             return target.alert is not None and target.alert.robot == source.subject
         case 'remedy' if target.alert is not None:
             return any(x.arguments.get('robot') == source.subject for x in target.alert.remedies)
-        case 'named':
-            return bool(
-                re.search(rf'(?<![\w-]){re.escape(source.subject)}(?![\w-])', target.detail)
-            )
+        case 'involved' if target.alert is not None:
+            return source.subject in target.alert.involved
         case 'awaited' if wait is not None:
             return source.subject in wait.blocked_by.replace(LANE_MARK, ' to ').split(', ')
         case 'place' if own and source.alert and (not wait or wait.kind is WaitKind.OBSTACLE):

@@ -361,6 +361,7 @@ def alert_of(alert: OpenAlert, controls: Controls) -> Alert:
         subject_kind=cause.subject.kind,
         since=alert.since,
         where=cause.where,
+        involved=cause.involved,
     )
 
 

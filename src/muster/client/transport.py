@@ -12,7 +12,7 @@ import msgspec
 
 from muster.client.freshness import UNKNOWN, Freshness
 from muster.client.sites import SiteChange, SiteEdit, SiteSource
-from muster.core.alerts import NO_LEADER, SHUT_DOWN, UNHEARD
+from muster.core.alerts import NO_LEADER, SHUT_DOWN
 from muster.core.coordinator.base.views import ResourceView, RobotView, SquadView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.loads import LoadRecord
@@ -69,6 +69,8 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True):
     """[s] team time at which it was first raised."""
     where: Pose2D | None = None
     """Of an obstacle, a door or a lift that blocks the way."""
+    involved: tuple[str, ...] = ()
+    """The other robots to which it may be due; or `team`, if that is paused or stopped."""
 
 
 class Closure(msgspec.Struct, frozen=True):
@@ -276,8 +278,8 @@ async def read_alerts(transport: Transport) -> tuple[Alert, ...]:
 def missing_voters(alerts: Iterable[Alert]) -> list[RobotId]:
     """Return the members that the robots without a leader miss."""
     found = [one for one in alerts if one.code in (NO_LEADER, SHUT_DOWN)]
-    named = {name for one in found for name in one.text.partition(UNHEARD)[2].split(', ')}
-    return sorted(named - {'', *(one.robot for one in found)})
+    named = {name for one in found for name in one.involved}
+    return sorted(named - {one.robot for one in found})
 
 
 def whom_to_switch_on(alerts: Iterable[Alert]) -> str:

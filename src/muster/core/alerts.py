@@ -28,8 +28,6 @@ NO_LEADER, SHUT_DOWN = 'no_leader', 'shut_down'
 """The second takes the place of the first after a shutdown. It has level 0, and pages nobody."""
 NEEDS_HELP = 'needs_help'
 """The cause of an incident about a request for help."""
-UNHEARD = 'nothing is heard of '
-"""Ends the text of both, before the names of the members that a majority lacks."""
 MOST_NAMED = 8
 """Causes in the text of one message."""
 MOST_SUBJECTS = 32
@@ -87,6 +85,8 @@ class Cause(msgspec.Struct, frozen=True):
     """Of a subject that reports no position itself."""
     facts: Facts | msgspec.UnsetType = msgspec.UNSET
     """Only in a `Warn`: they are neither stored nor sent."""
+    involved: tuple[str, ...] = ()
+    """The other robots to which it may be due; or the `TEAM`, if that is paused or stopped."""
 
 
 _MORE = Cause(TEAM, f'more than {MOST_SUBJECTS} have this alert; the rest appear as those end')

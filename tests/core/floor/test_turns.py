@@ -155,12 +155,9 @@ def test_the_roll_call_names_those_that_an_evacuation_leaves_behind():
     desk, call = Desk(vehicles=['cart']), RollCall()
 
     def missing(is_evacuating=True):
-        text, remedies = call.missing(
-            desk.controller.walkers, is_evacuating, ['r3', 'r4'], desk.now
-        )
-        return {x for x in desk.controller.walkers if x in text}, [
-            (x.operation, x.arguments['robot']) for x in remedies
-        ]
+        found = call.missing(desk.controller.walkers, is_evacuating, ['r3', 'r4'], desk.now)
+        remedies = (x for _, some in found.values() for x in some)
+        return set(found), [(x.operation, x.arguments['robot']) for x in remedies]
 
     desk.report('r1', 0)
     desk.report('r2', 4, evacuee=Evacuee(has_arrived=True))

@@ -32,9 +32,11 @@ class IncidentKind(NamedTuple):
 class Inhibition(NamedTuple):
     sources: tuple[str, ...]
     targets: tuple[str, ...]
-    equal: Literal['subject', 'raiser', 'named', 'remedy', 'awaited', 'place', 'any'] = 'subject'
-    """The source's subject is the target's subject, has raised it, is named by it or its remedy,
-    or is what its robot waits for. Or both are at one place, or any source will do."""
+    equal: Literal['subject', 'raiser', 'involved', 'remedy', 'awaited', 'place', 'any'] = (
+        'subject'
+    )
+    """The source's subject is the target's subject, has raised it, is involved in it, is named by
+    its remedy, or is what its robot waits for. Or both are at one place, or any will do."""
 
 
 class Alternative(NamedTuple):
@@ -185,7 +187,7 @@ INHIBITIONS = (
     Inhibition(('fallen',), ('silent',)),
     Inhibition(('silent',), (*STANDS, *_LACKS_TEAM, 'member_unheard', 'unfit')),
     Inhibition(('silent',), ('building_unknown',), 'raiser'),
-    Inhibition(('silent',), ('dead_spot', 'no_leader'), 'named'),
+    Inhibition(('silent',), ('dead_spot', 'no_leader'), 'involved'),
     Inhibition(
         ('storage_failed', 'ledger_unreadable', 'name_taken', 'other_release'), ('silent',)
     ),
@@ -203,11 +205,12 @@ INHIBITIONS = (
     Inhibition((*_HOLDS_BODY, 'unfit', 'needs_help'), STANDS),
     Inhibition(('evacuating',), ('team_paused',), 'any'),
     Inhibition(('evacuating', 'team_paused'), ('tasks_blocked',)),
-    Inhibition(('team_paused',), ('robot_stuck', 'floor_blocked'), 'named'),
+    Inhibition(('team_paused',), ('robot_stuck', 'floor_blocked'), 'involved'),
     Inhibition(('building_unknown',), ('floor_blocked',)),
     Inhibition(('unknown_work', 'outcome_unknown', 'task_keeps_failing'), ('tasks_blocked',)),
-    Inhibition((*_IMMOBILE, *_BREAKS_BODY), ('station_blocked', 'task_keeps_failing'), 'named'),
-    Inhibition(('left_team',), ('tasks_blocked',), 'named'),
+    Inhibition((*_IMMOBILE, *_BREAKS_BODY), ('station_blocked', 'task_keeps_failing'), 'involved'),
+    Inhibition(('team_stopped',), ('station_blocked',), 'involved'),
+    Inhibition(('left_team',), ('tasks_blocked',), 'involved'),
     Inhibition(
         (*_IMMOBILE, *_BREAKS_BODY, *_HOLDS_BODY, *STANDS, 'building_unknown', 'station_blocked'),
         ('robot_stuck', 'floor_blocked', 'evacuation_incomplete', 'battery_low'),

@@ -46,6 +46,7 @@ COMPILING = (
     'the leader is still compiling its traffic planner, so robots whose paths cross wait. This '
     'ends by itself within minutes; to avoid it, run `muster prepare` before the first start'
 )
+NOT_ALL = 'not every robot can evacuate'
 
 
 class ProgressService:
@@ -147,20 +148,22 @@ class ProgressService:
 
     def _evacuation(self, ledger: Ledger, now: float) -> Warn:
         walkers, duty = self.monitor.walkers, ledger.duty
-        text, remedies = self._roll_call.missing(walkers, duty.is_evacuating, duty.paused, now)
+        missing = self._roll_call.missing(walkers, duty.is_evacuating, duty.paused, now)
         causes = tuple(
             Cause(
                 subject_of(walkers[name]),
-                f'not every robot can evacuate. {line}',
-                tuple(one for one in remedies if one.arguments['robot'] == name),
+                f'{NOT_ALL}. {name} {why}',
+                remedies,
                 facts=Facts(
                     Condition.SILENT if walkers[name].is_silent else Condition.NOT_EVACUATED
                 ),
             )
-            for line in text.split('. ')[1:]
-            if (name := line.partition(' ')[0]) in walkers
+            for name, (why, remedies) in missing.items()
         )
-        return Warn(EVACUATION, bool(text), text, True, remedies, causes)
+        lines = [f'{name} {why}' for name, (why, _) in missing.items()]
+        text = '. '.join([NOT_ALL, *lines]) if lines else ''
+        remedies = tuple(x for one in causes for x in one.remedies)
+        return Warn(EVACUATION, bool(causes), text, True, remedies, causes)
 
 
 def _with_steps(line: Line, ledger: Ledger) -> Line:

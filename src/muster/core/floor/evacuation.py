@@ -167,12 +167,12 @@ class RollCall:
         is_evacuating: bool,
         paused: Collection[RobotId],
         now: float,
-    ) -> tuple[str, tuple[Remedy, ...]]:
-        """The text of the alert, which is empty if nobody is held up, and its remedies."""
+    ) -> dict[RobotId, tuple[str, tuple[Remedy, ...]]]:
+        """Why each of those is held up, with the remedies."""
         self._began_at = min(self._began_at, now) if is_evacuating else math.inf
-        lines, remedies = [], []
+        found = {}
         for name, one in sorted(walkers.items()) if is_evacuating else ():
-            why = one.evacuee.hindrance if one.evacuee is not None else ''
+            why, remedies = one.evacuee.hindrance if one.evacuee is not None else '', []
             if one.is_silent and not (one.evacuee and one.evacuee.has_arrived):
                 if now - one.heard_at < UNREPORTED_S:
                     continue
@@ -191,7 +191,5 @@ class RollCall:
                     f'waits for floor from {one.waits_for}' if blocker and _stays(blocker) else ''
                 )
             if why:
-                lines.append(f'{name} {why}')
-        if not lines:
-            return '', ()
-        return f'not every robot can evacuate. {". ".join(lines)}', tuple(remedies)
+                found[name] = why, tuple(remedies)
+        return found

@@ -42,7 +42,7 @@ from muster.core.coordinator.base.wire import (
     unpack,
 )
 from muster.core.coordinator.machine import Coordinator
-from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, describe_loss
+from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, Loss, describe_loss
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, origin_of, squads_in
 from muster.core.hierarchy.base.unit import Unit
 from muster.core.hierarchy.child.agent import Agent
@@ -219,11 +219,11 @@ class UpperGroups:
             above = [one.ledger for one in self.stations.values()]
             self.coordinator.file_check.ledgers_above = above
             losses = [self._lack_of_voters(floor, now.steady) for floor in self._floors]
-            self.coordinator.leader_alert.above = next(filter(None, losses), '')
+            self.coordinator.leader_alert.above = next(filter(None, losses), None)
             effects += self._residence.tick(now)
         return self._finish(effects, now, concerns_orphan=True)
 
-    def _lack_of_voters(self, floor: _Floor, now: float) -> str:
+    def _lack_of_voters(self, floor: _Floor, now: float) -> Loss | None:
         """Name the robots without which a group above the squad elects no leader."""
         replica, me = floor.station.replica if floor.station else None, self.config.me
         is_voter = replica is not None and replica.is_awake and replica.raft.state.may_stand
@@ -235,14 +235,14 @@ class UpperGroups:
             floor.led_at = now
         floor.led_at = min(floor.led_at, now)
         if now - floor.led_at <= NO_LEADER_ABOVE_S:
-            return ''
+            return None
         heard = {me, *(k for k, at in floor.heard_at.items() if now - at < NO_LEADER_ABOVE_S)}
         if replica is not None and is_voter:
             group = replica.raft.membership
         else:
             group = Membership(floor.agent.seats if floor.agent else (), ())
             if heard.intersection(group.voters):
-                return ''
+                return None
         return describe_loss(group, heard.__contains__)
 
     def next_tick(self) -> float:

@@ -106,11 +106,12 @@ class Line:
     parts: tuple[Cause, ...] = ()
     """Of a line that names several subjects."""
     facts: Facts = field(default_factory=Facts)
+    involved: tuple[str, ...] = ()
 
     @property
     def causes(self) -> tuple[Cause, ...]:
         return self.parts or (
-            Cause(self.subject, self.text, self.remedies, self.where, self.facts),
+            Cause(self.subject, self.text, self.remedies, self.where, self.facts, self.involved),
         )
 
 
@@ -188,7 +189,8 @@ def about_failures(failing: Iterable[FailingTask]) -> Iterator[Line]:
             'remove the cause, or cancel the task'
         )
         cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
-        yield Line(KEEPS_FAILING, text, (cancel,), subject=Subject('task', task_id))
+        subject, robots = Subject('task', task_id), tuple(one.robots[:MOST_NAMED])
+        yield Line(KEEPS_FAILING, text, (cancel,), subject=subject, involved=robots)
 
 
 def _about_positions(
@@ -259,7 +261,10 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: b
     condition = Condition[stall.cause.name] if stall.cause else Condition.STALLED
     condition = Condition.HAS_LEFT if is_silent and has_left else condition
     facts = Facts(condition, stall.wait, near=place, is_jam=advice == _JAMMED)
-    return Line(code, text, remedies, (robot,), subject_of(finding.walker), facts=facts)
+    is_paused = stall.wait is not None and stall.wait.kind is WaitKind.PAUSE
+    involved = (TEAM.name,) * (is_paused or condition is Condition.TEAM_PAUSED)
+    subject = subject_of(finding.walker)
+    return Line(code, text, remedies, (robot,), subject, facts=facts, involved=involved)
 
 
 def _ends_of(wait: Wait, robot: RobotId, task: TaskId) -> tuple[Remedy, ...]:

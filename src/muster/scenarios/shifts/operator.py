@@ -16,6 +16,7 @@ from collections.abc import Sequence
 from functools import partial
 
 from muster.client.incidents import incidents_of
+from muster.core.alerts import TEAM, Cause, Condition
 from muster.core.progress.alerts import (
     DEAD_SPOT,
     KEEPS_FAILING,
@@ -89,6 +90,7 @@ class Operator:
             if code == 'left_team' and self._crew.is_dismissed(robot):
                 self._crew.rejoin(robot)
                 continue
+            causes = observer.told[robot, code].causes
             words = set(re.findall(r'\w+', alert.detail))
             remedies = self._offered(observer.remedies(robot, code))
             words = set() if code == 'stray_load' else words  # It asks for no repair.
@@ -98,7 +100,7 @@ class Operator:
                     self._crew.repair(name)
             for name in sorted(words & self._run.ledger.vehicles.keys()):
                 self._crew.see_to(name, unloads=code == 'vehicle_loaded')
-                if code == 'floor_blocked' and 'make room' in alert.detail:
+                if code == 'floor_blocked' and any(map(_is_parked, causes)):
                     self._crew.tow_home(name)
             if code == DEAD_SPOT:
                 self._crew.mend_coverage(words)
@@ -106,7 +108,7 @@ class Operator:
                 self._swap_battery(robot)
             elif code == STATION_BLOCKED:
                 self._empty_stations(words)
-                if '--all --release' in alert.detail:
+                if any(TEAM.name in one.involved for one in causes):
                     self._crew.ask('release_estop', lambda _: self._crew.client.release_estop())
             elif code == OUTCOME_UNKNOWN:
                 remedies = tuple(one for one in remedies if one.arguments['outcome'] == 'repeat')
@@ -188,3 +190,7 @@ class Operator:
 
     def _prefers_to_carry(self, robot: RobotId) -> bool:
         return robot in self._crew.in_workshop or self._rng.random() < 0.5
+
+
+def _is_parked(cause: Cause) -> bool:
+    return bool(cause.facts and cause.facts.condition is Condition.PARKED)

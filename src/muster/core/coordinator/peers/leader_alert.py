@@ -11,8 +11,9 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
+from typing import NamedTuple
 
-from muster.core.alerts import NO_LEADER, SHUT_DOWN, UNHEARD
+from muster.core.alerts import NO_LEADER, SHUT_DOWN, Cause, Subject
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
@@ -28,6 +29,14 @@ NO_LEADER_S = 5.0
 """Without a leader for this long, operators are alerted."""
 
 
+class Loss(NamedTuple):
+    """Why a group has no leader."""
+
+    text: str
+    missing: tuple[RobotId, ...] = ()
+    """The members that a majority lacks."""
+
+
 class LeaderAlert:
     """Of one robot. Without a leader it also asks the squad whether it is still a member."""
 
@@ -41,8 +50,8 @@ class LeaderAlert:
     ) -> None:
         self.text = ''
         """Of the alert; empty while there is none."""
-        self.above = ''
-        """Why a group above the squad has no leader; empty while all have one."""
+        self.above: Loss | None = None
+        """That of a group above the squad; None while all have a leader."""
         self._code = NO_LEADER
         self._planned_until = now + START_UP_S
         """A robot switched on after a shutdown waits so long. One left on waits all night."""
@@ -82,14 +91,15 @@ class LeaderAlert:
         if leader or is_crossing:
             self._led_at = now
         has_left = self._replica.has_left
-        text = '' if has_left or is_crossing else self.above
+        loss = None if has_left or is_crossing else self.above
         if not has_left and now - self._led_at > NO_LEADER_S:
             if now >= self._roll_call_due:
                 self._roll_call_due = now + NO_LEADER_S
                 self._outbox.send('', RollCall(now - self._led_at, self._config.features))
             raft = self._replica.raft
             is_slow = raft.state.durability.delay_s(now) > SLOW_S
-            text = describe_loss(raft.membership, self._lookout.answers, is_slow)
+            loss = describe_loss(raft.membership, self._lookout.answers, is_slow)
+        text, missing = loss or Loss('')
         if text and self._replica.ledger.duty.is_evacuating:
             text = f'the evacuation cannot go on, because there is {text}'
         if not self._replica.is_shut_down:
@@ -103,23 +113,25 @@ class LeaderAlert:
             is_over = 'it has left the team' if has_left else 'led again'
             self._outbox.warn(Warn(self._code, False, text or is_over))
         if text:
-            self._outbox.warn(Warn(code, True, text))
+            cause = Cause(Subject('robot', self._config.me), text, involved=missing)
+            self._outbox.warn(Warn.about(code, [cause]))
         self.text, self._code = text, code
 
 
 def describe_loss(
     group: Membership, is_heard: Callable[[RobotId], bool], has_slow_disk: bool = False
-) -> str:
+) -> Loss:
     """Say why a group has no leader, and whom to switch on."""
     missing = [robot for robot in group.voters if not is_heard(robot)]
     quorum, size = group.quorum, len(group.voters)
     text = f'no leader: {quorum} of the {size} robots must be able to talk to each other'
     if size - len(missing) >= quorum:
         if has_slow_disk:
-            return 'no leader: a majority is heard, but slow disks delay the election'
+            return Loss('no leader: a majority is heard, but slow disks delay the election')
         # A robot that was off does not know where the votes have gone since.
         if missing := [robot for robot in group.everyone if not is_heard(robot)]:
             text = 'no leader: the votes may have moved to robots that ran for longer'
-    if not missing:
-        return text
-    return f'{text}; switch on or reconnect what is missing: {UNHEARD}{", ".join(sorted(missing))}'
+    if missing:
+        names = ', '.join(sorted(missing))
+        text += f'; switch on or reconnect what is missing: nothing is heard of {names}'
+    return Loss(text, tuple(sorted(missing)))

@@ -160,7 +160,8 @@ def _about_spot(
 ) -> Line:
     where = f'{_position(at)}, near {config.roadmap.name_near(at)}'
     text = f'there seems to be no radio at {where}: {what}; {advice}'
-    return Line(DEAD_SPOT, text, subject=Subject('area', _position(at)), where=at, facts=facts)
+    subject = Subject('area', _position(at))
+    return Line(DEAD_SPOT, text, subject=subject, where=at, facts=facts, involved=(facts.robot,))
 
 
 def spot_name(at: Pose2D) -> str:

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Mapping
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from muster.core.alerts import Subject
+from muster.core.alerts import TEAM, Subject
 from muster.core.conditions import values_needed
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.geometry import segments, to_segment
@@ -209,7 +209,8 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
     for name, station in ledger.stations.items():
         if text := _trouble(name, station, ledger, at):
             buttons = _command_remedies(name, station)
-            yield Line(STATION_BLOCKED, text, buttons, subject=Subject('station', name))
+            subject, involved = Subject('station', name), (TEAM.name,) * _is_held(station, ledger)
+            yield Line(STATION_BLOCKED, text, buttons, subject=subject, involved=involved)
     yield from (_about_occupants(name, ledger) for name in unsent(ledger))
     for name, entry in ledger.schedules.items():
         if entry.failures > MOST_MISSES:
@@ -243,7 +244,8 @@ def _about_occupants(name: str, ledger: Ledger) -> Line:
         f'{name}; let it go on, or move it away and run `muster floor clear`'
     )
     remedies = (Remedy(f'I have moved {x} away', 'clear_floor', {'robot': x}) for x in robots)
-    return Line(STATION_BLOCKED, text, tuple(remedies), subject=Subject('station', name))
+    subject = Subject('station', name)
+    return Line(STATION_BLOCKED, text, tuple(remedies), subject=subject, involved=robots)
 
 
 def _command_remedies(name: str, station: Station) -> tuple[Remedy, ...]:
@@ -260,6 +262,12 @@ def _command_remedies(name: str, station: Station) -> tuple[Remedy, ...]:
     )
 
 
+def _is_held(station: Station, ledger: Ledger) -> bool:
+    """Whether an emergency stop may be what keeps a command from being sent."""
+    command, stops = station.open_command, ledger.duty.stops
+    return bool(command and command.state == 'pending' and stops and stops.open)
+
+
 def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> str:
     if station.state in OUT_OF_SERVICE:
         reason = station.reason and f' ({station.reason})'
@@ -270,7 +278,7 @@ def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> str:
         return f'{name} reports a load, but robots find none; check its sensor and its place'
     if (command := station.command) is None or not command.is_open:
         return ''
-    if command.state == 'pending' and ledger.duty.stops and ledger.duty.stops.open:
+    if _is_held(station, ledger):
         return (
             f'{command.name} is not sent to {name}; end any stop of all with `muster estop --all '
             '--release`, and check the link to its equipment'

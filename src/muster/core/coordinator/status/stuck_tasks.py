@@ -71,7 +71,7 @@ class StuckTasks:
 
     def __init__(self, explain: Callable[[TaskId], Explanation | None]) -> None:
         self._explain = explain
-        self._causes: dict[str, _Cause] = {}
+        self._causes: dict[tuple[str, ...], _Cause] = {}
         self._queue: Iterator[TaskId] = iter(())
         self._due = 0.0
         self._passes = 0
@@ -140,7 +140,7 @@ class StuckTasks:
         if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
             found = list(_of_robots(task, explanation, config, ledger, robots))
         for line, after_s in found:
-            key = line.text.partition(':')[0]
+            key = line.subject.kind, line.subject.name, *(x.operation for x in line.remedies)
             cause = self._causes.setdefault(key, _Cause(line, task.id, now + after_s, now))
             if cause.seen_at != now:
                 cause.line, cause.task_id, cause.seen_at = line, task.id, now
@@ -222,7 +222,8 @@ def _of_robots(
             yield _about_robot(name, cause, ledger), after_s
     elif task.spec.robot and ledger.has_left(task.spec.robot):
         text = f'{task.id} needs {task.spec.robot}, which has left the team; amend or cancel it'
-        yield _about_task(task, text, 'Cancel', 'cancel'), config.recovery.other.alert_s
+        line = replace(_about_task(task, text, 'Cancel', 'cancel'), involved=(task.spec.robot,))
+        yield line, config.recovery.other.alert_s
     elif is_untaken:
         whys = '; '.join(f'{x} {why}' for x, why in list(explanation.refusals.items())[:4])
         text = f'no robot takes {task.id}: {whys or "none of them bids"}; amend or cancel it'
