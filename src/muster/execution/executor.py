@@ -27,7 +27,6 @@ from muster.core.health.handicaps import Handicap
 from muster.core.loads import split_hint
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.renames import renamed_spec
-from muster.core.site.sizes import excess_m
 from muster.core.site.zones import Zones
 from muster.core.traffic.spots import Spots
 from muster.core.types import (
@@ -171,7 +170,7 @@ class SkillExecutor:
         self._place = InheritedPlace()
         self._return = ReturnWalk(self._skill_for)
         self._work_clock = WorkClock()
-        is_large = bool(excess_m(parts.body.radius_m))
+        is_large = parts.body.radius_m > FloorConfig.radius_m
         self._steering = Steering(self._step_attempt, self._return, piloting, is_large)
 
     @property

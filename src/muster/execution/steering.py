@@ -47,7 +47,8 @@ class Steering:
     ----------
     step_attempt : steps an attempt with a view, at a steady time.
     piloting : how skills walk on a robot that has a pilot.
-    is_large : the body has so little room in doors that it must be steered off walls.
+    is_large : the body is wider than the default, so it may touch a wall where it strays from its
+        route, and must be steered off walls.
     """
 
     def __init__(
