@@ -31,6 +31,7 @@ REPORTED_FAILURES = 3
 """Failures without progress after which operators hear of a task."""
 
 RESTORED = 'it was open in the backup from which the team was restored, and may have been done'
+"""Stored snapshots mark such a task by this `detail`, so it must never be reworded."""
 """The detail of such a task until an operator resumes it."""
 
 LIFE: dict[TaskState, frozenset[TaskState]] = {
