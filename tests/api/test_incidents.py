@@ -15,12 +15,16 @@ from muster.api.pager import Pager
 from muster.cli.main import cli
 from muster.client import Client
 from muster.client.incidents import incidents_of, place_of
+from muster.client.team_state import alert_of
 from muster.client.transport import Alert
 from muster.core.alerts import Episode, alert_id
 from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
 from muster.core.catalogue.incidents import ALTERNATIVES, INHIBITIONS, KINDS, STATES
+from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.views import Controls, RobotSummary, TeamView
+from muster.core.floor.messages import FailingTask
 from muster.core.operations.table import OPERATIONS
+from muster.core.progress.alerts import about_failures
 from muster.core.remedies import Remedy
 from muster.core.types import HelpRequest, Pose2D
 from muster.core.waits import Wait, WaitKind
@@ -56,7 +60,7 @@ def team(lost=(), **reasons):
     )
 
 
-def alert(code, subject, text='it stands; see to it', kind='robot', **more):
+def alert(code, subject, text='it stands', kind='robot', **more):
     raiser = 'r3' if code in TEAM_ALERTS else subject
     names = {'id': alert_id(code, subject), 'subject': subject, 'subject_kind': kind}
     return Alert(robot=raiser, code=code, text=text, at=5.0, since=5.0, **names, **more)
@@ -126,11 +130,23 @@ def test_an_alert_that_outlasts_a_repair_is_no_new_incident():
 def test_robots_that_are_stuck_at_a_door_are_one_incident_from_the_start():
     own = {'wait': Wait(WaitKind.DOOR, 'gate'), 'pose': Pose2D(1.0, 0.0)}
     state = known(team(), {x: robot(x, **own) for x in ('r1', 'r2')})
-    stuck = [alert('robot_stuck', x, f'{x} waits for gate; check the door') for x in ('r1', 'r2')]
+    stuck = [alert('robot_stuck', x, advice='check the door') for x in ('r1', 'r2')]
     (early,) = incidents(stuck, state, PLACES)
     (late,) = incidents([*stuck, alert('floor_blocked', 'gate', kind='door')], state, PLACES)
     assert early.id == late.id == 'floor_blocked:gate'
     assert (early.place, early.next_step) == ('at pharmacy', 'Check the door')
+
+
+def test_the_next_step_is_the_advice_whatever_a_skill_has_said():
+    (failing,) = about_failures([FailingTask('task_0001', 'no grip; the box is wet (a; b)')])
+    (found,) = Warn.about(failing.code, [failing]).alerts('r1', 5.0)
+    (incident,) = incidents([alert_of(found, Controls())], known())
+    assert incident.next_step.lower() == failing.advice and 'wet' in incident.detail
+
+
+def test_an_alert_that_is_only_a_sentence_has_its_advice_too():
+    (found,) = Warn('of_a_user', True, 'the belt (a; b) is torn; replace it').alerts('r1', 5.0)
+    assert alert_of(found, Controls()).advice == 'replace it'
 
 
 def test_a_stuck_robot_stays_one_incident_when_it_blocks_others():

@@ -97,6 +97,7 @@ class _Sign:
     alert: Alert | None = None
     detail: str = ''
     is_doubted: bool = False
+    known_from: Alert | None = None
 
 
 @runtime_checkable
@@ -219,7 +220,9 @@ def _barriers(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
         own = state.robots.get(alert.subject)
         if own and own.wait and own.wait.blocked_by and own.wait.kind in _PASSAGES:
             kind = BARRIER_KINDS[own.wait.kind]
-            yield _Sign('floor_blocked', own.wait.blocked_by, kind, detail=alert.text)
+            yield _Sign(
+                'floor_blocked', own.wait.blocked_by, kind, detail=alert.text, known_from=alert
+            )
 
 
 def _source_of(
@@ -318,7 +321,7 @@ def _is_stale(root: _Sign, state: TeamState) -> bool:
 
 def _tells_of(alert: Alert, state: _Sign, subject: str) -> bool:
     """Return whether an alert is about a state's subject, or is what the state is known from."""
-    return alert.subject == subject or alert.text == state.detail
+    return alert.subject == subject or alert is state.known_from
 
 
 def _next_step(root: _Sign, own: Sequence[Alert]) -> tuple[str, tuple[Remedy, ...]]:
@@ -351,11 +354,11 @@ def _after_return(
 
 
 def _advice(alerts: Sequence[Alert]) -> str:
-    """An alert states its advice after a semicolon, or else the catalogue does."""
+    """Return the advice of an alert, or else that of the catalogue."""
     for one in alerts:
         row = TEAM_ALERTS.get(one.code) or MEMBER_ALERTS.get(one.code)
-        advice = re.sub(r'\([^()]*;[^()]*\)', '', one.text).partition('; ')[2]
-        if advice := advice or (re.sub(r'\[(.*?)\]\(.*?\)', r'\1', row.remedy) if row else ''):
+        general = re.sub(r'\[(.*?)\]\(.*?\)', r'\1', row.remedy) if row else ''
+        if advice := one.advice or general:
             return advice[0].upper() + advice[1:]
     return 'Go there, and remove the cause that it names'
 

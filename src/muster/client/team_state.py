@@ -11,6 +11,7 @@ furthest position in the ledger. A part that is no longer renewed stays, and is 
 from __future__ import annotations
 
 import math
+import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import Literal, TypeAlias
 
@@ -362,7 +363,13 @@ def alert_of(alert: OpenAlert, controls: Controls) -> Alert:
         since=alert.since,
         where=cause.where,
         involved=cause.involved,
+        advice=cause.advice or _advice_in(cause.text),
     )
+
+
+def _advice_in(text: str) -> str:
+    """An alert that is only a sentence states its advice after a semicolon."""
+    return re.sub(r'\([^()]*;[^()]*\)', '', text).partition('; ')[2]
 
 
 def _aged(age_s: float, is_sure: bool, source: RobotId, position: Position) -> Freshness:

@@ -71,6 +71,8 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True):
     """Of an obstacle, a door or a lift that blocks the way."""
     involved: tuple[str, ...] = ()
     """The other robots to which it may be due; or `team`, if that is paused or stopped."""
+    advice: str = ''
+    """The part of `text` that says what to do; empty if it does not say."""
 
 
 class Closure(msgspec.Struct, frozen=True):

@@ -87,6 +87,24 @@ class Cause(msgspec.Struct, frozen=True):
     """Only in a `Warn`: they are neither stored nor sent."""
     involved: tuple[str, ...] = ()
     """The other robots to which it may be due; or the `TEAM`, if that is paused or stopped."""
+    advice: str = ''
+    """The end of `text`, which says what to do; empty if the sender has given only a text."""
+    code: str = ''
+    """That of its alert, where causes of several codes are listed together."""
+
+
+def cause_of(
+    subject: Subject,
+    what: str,
+    advice: str,
+    *remedies: Remedy,
+    code: str = '',
+    where: Pose2D | None = None,
+    facts: Facts | msgspec.UnsetType = msgspec.UNSET,
+    involved: tuple[str, ...] = (),
+) -> Cause:
+    """Return a cause whose sentence is written from what is wrong and what to do."""
+    return Cause(subject, f'{what}; {advice}', remedies, where, facts, involved, advice, code)
 
 
 _MORE = Cause(TEAM, f'more than {MOST_SUBJECTS} have this alert; the rest appear as those end')

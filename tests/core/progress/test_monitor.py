@@ -8,8 +8,9 @@ from tests.core.floor.desk import strip
 from tests.plane import first, pose
 from tests.small_sites import STREET, ZONED
 
+from muster.core.coordinator.base.effects import Warn
 from muster.core.floor.messages import Doubt, FailingTask, Immobility, Obstruction, Stall
-from muster.core.progress.alerts import about_failures, merged
+from muster.core.progress.alerts import about_failures
 from muster.core.waits import WaitKind
 
 from .watch import Watch, waiting
@@ -223,10 +224,8 @@ def test_a_robot_of_unknown_position_is_named_once_for_that():
     watch.report('vague', 8, doubt=Doubt(10))
     assert watch.alerts(10) == {'me': 'pose_doubted'}
     assert watch.alerts() == watch.alerts(50) == {'me': 'pose_doubted', 'absent': 'member_unheard'}
-    assert [x.operation for line in watch.lines for x in line.remedies] == [
-        'locate',
-        'clear_floor',
-    ]
+    offered = {one.subject.name: [x.operation for x in one.remedies] for one in watch.lines}
+    assert offered == {'me': ['locate'], 'absent': ['clear_floor']}
 
 
 def test_a_robot_that_was_never_heard_stays_named_through_a_change_of_the_site():
@@ -252,7 +251,6 @@ def test_an_alert_lists_eight_causes_and_counts_the_rest():
     for number, name in enumerate('abcdefghijk'):
         watch.report(f'r_{name}', 2 * number, failing=FailingTask(name, 'fell'))
     watch.alerts()
-    lines = list(about_failures(watch.monitor.failing()))
-    text, remedies = merged(lines, 'task_keeps_failing')
-    assert [x.arguments['task_id'] for x in remedies] == list('abcdefgh')
-    assert text.count('r_') == 8 and ' 3 ' in text and merged(lines, 'robot_down') == ('', ())
+    warning = Warn.about('task_keeps_failing', about_failures(watch.monitor.failing()))
+    assert [x.arguments['task_id'] for x in warning.remedies] == list('abcdefgh')
+    assert warning.text.count('r_') == 8 and ' 3 ' in warning.text

@@ -32,7 +32,7 @@ class Watch(Desk):
         self.lines = self._alerts.lines(
             self.monitor.findings, self.controller.walkers, self.roadmap, self.now
         )
-        named = [(robot, line.code) for line in self.lines for robot in line.robots]
+        named = [(line.subject.name, line.code) for line in self.lines]
         assert len(dict(named)) == len(named)
         return dict(named)
 

@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
-import dataclasses
 from collections.abc import Callable, Iterable, Mapping
+
+from msgspec.structs import replace
 
 from muster.core.alerts import Cause, Condition, Facts, Subject
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -27,11 +28,9 @@ from muster.core.progress.alerts import (
     BARRIER_KINDS,
     CODES,
     KEEPS_RESTARTING,
-    Line,
     RobotAlerts,
     about_barrier,
     about_failures,
-    merged,
     subject_of,
 )
 from muster.core.progress.monitor import Finding, ProgressMonitor
@@ -72,7 +71,7 @@ class ProgressService:
         config: CoordinatorConfig,
         ledger: Ledger,
         now: Instant,
-        more: Callable[[], Iterable[Line]] = tuple,
+        more: Callable[[], Iterable[Cause]] = tuple,
         has_broker: bool = True,
     ) -> list[Warn]:
         """The state of all its alerts, or nothing if no look is due. The ledger is the team's."""
@@ -89,6 +88,7 @@ class ProgressService:
         lines = self._robot_alerts.lines(
             findings, walkers, config.roadmap, now.work, ledger.former_members()
         )
+        named = {one.subject.name for one in lines}
         lines += map(about_barrier, monitor.barriers.known)
         lines += more()
         restarting = {one.subject.name for one in lines if one.code == KEEPS_RESTARTING}
@@ -106,7 +106,7 @@ class ProgressService:
             },
             present=walkers.keys(),
             has_stood=monitor.has_stood,
-            named={name for one in lines for name in one.robots},
+            named=named,
             is_any_at_work=any(
                 _is_at_work(x) for k, x in walkers.items() if k not in monitor.stuck
             ),
@@ -123,10 +123,9 @@ class ProgressService:
             lines = [one for one in lines if not _is_planned(one, walkers, ledger)]
         alerts, undecided = [], self._undecided(robots, ledger) | self._stations.undecided
         for code in CODES:
-            text, remedies = merged(lines, code)
-            causes = tuple(x for line in lines if line.code == code for x in line.causes)
+            causes = (one for one in lines if one.code == code)
             unsure = self._tasks.undecided if code == TASKS_BLOCKED else undecided
-            alerts.append(Warn(code, bool(text), text, False, remedies, causes, unsure))
+            alerts.append(Warn.about(code, causes, undecided=unsure))
         is_awaited = monitor.is_loading and any(
             one.path and monitor.has_stood(name) for name, one in walkers.items()
         )
@@ -166,7 +165,7 @@ class ProgressService:
         return Warn(EVACUATION, bool(causes), text, True, remedies, causes)
 
 
-def _with_steps(line: Line, ledger: Ledger) -> Line:
+def _with_steps(line: Cause, ledger: Ledger) -> Cause:
     """Have each confirmation name its step, so that an old button cannot confirm a later one."""
     remedies = []
     for one in line.remedies:
@@ -176,7 +175,7 @@ def _with_steps(line: Line, ledger: Ledger) -> Line:
                 one.label, one.operation, one.arguments | {'step': str(task.progress.step + 1)}
             )
         remedies.append(one)
-    return dataclasses.replace(line, remedies=tuple(remedies))
+    return replace(line, remedies=tuple(remedies))
 
 
 def _is_resumed(finding: Finding, ledger: Ledger) -> bool:
@@ -187,12 +186,12 @@ def _is_resumed(finding: Finding, ledger: Ledger) -> bool:
     return is_paused and finding.walker.name not in ledger.duty.paused
 
 
-def _is_planned(line: Line, walkers: Mapping[RobotId, Walker], ledger: Ledger) -> bool:
+def _is_planned(line: Cause, walkers: Mapping[RobotId, Walker], ledger: Ledger) -> bool:
     """Whether a shutdown explains an alert. A robot that is heard and in trouble keeps its own."""
     if line.code == TASKS_BLOCKED:
         return True
-    names = [one.subject.name for one in line.causes]
-    return all(x in walkers and walkers[x].is_silent and ledger.duty.may_be_off(x) for x in names)
+    name = line.subject.name
+    return name in walkers and walkers[name].is_silent and ledger.duty.may_be_off(name)
 
 
 def _is_at_work(walker: Walker) -> bool:

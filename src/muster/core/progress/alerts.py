@@ -11,9 +11,8 @@ silence from its election.
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
 
-from muster.core.alerts import MOST_NAMED, TEAM, Cause, Condition, Facts, Subject
+from muster.core.alerts import MOST_NAMED, TEAM, Cause, Condition, Facts, Subject, cause_of
 from muster.core.floor.coverage import marked_area_of
 from muster.core.floor.messages import FailingTask, Immobility
 from muster.core.floor.walker import Walker
@@ -81,51 +80,17 @@ _AFTER_WAITS = {
     WaitKind.CONFIRMATION: 'confirm or cancel its task',
     WaitKind.SKILL: 'check the skill, or take its task back',
 }
-_DOUBTED = (
-    'its position is in doubt, so it stands, and holds every place where it may be; run '
-    '`muster locate` with its name'
-)
+_DOUBTED = 'its position is in doubt, so it stands, and holds every place where it may be'
 _UNHEARD = (
     'has never reported its position, so its start stays blocked (after a restore, the whole '
-    'floor); start it and its driver, or take it off the floor and run `muster floor clear` with '
-    'its name'
+    'floor)'
 )
 _JAMMED = 'the traffic is jammed: take its task back, or move a robot away'
-
-
-@dataclass(frozen=True)
-class Line:
-    """One cause of an alert."""
-
-    code: str
-    text: str
-    remedies: tuple[Remedy, ...] = ()
-    robots: tuple[RobotId, ...] = ()
-    subject: Subject = TEAM
-    where: Pose2D | None = None
-    parts: tuple[Cause, ...] = ()
-    """Of a line that names several subjects."""
-    facts: Facts = field(default_factory=Facts)
-    involved: tuple[str, ...] = ()
-
-    @property
-    def causes(self) -> tuple[Cause, ...]:
-        return self.parts or (
-            Cause(self.subject, self.text, self.remedies, self.where, self.facts, self.involved),
-        )
 
 
 def subject_of(walker: Walker) -> Subject:
     """A robot or a vehicle as the subject of an alert."""
     return Subject('vehicle' if walker.is_vehicle else 'robot', walker.name)
-
-
-def merged(lines: Sequence[Line], code: str) -> tuple[str, tuple[Remedy, ...]]:
-    """The text and the remedies of one alert. The text is empty if it is not active."""
-    own = [line for line in lines if line.code == code]
-    more = [f'{len(own) - MOST_NAMED} more are not listed'] if len(own) > MOST_NAMED else []
-    text = '. '.join([*(line.text for line in own[:MOST_NAMED]), *more])
-    return text, tuple(one for line in own[:MOST_NAMED] for one in line.remedies)
 
 
 class RobotAlerts:
@@ -141,20 +106,20 @@ class RobotAlerts:
         roadmap: Roadmap,
         now: float,
         former_members: Container[RobotId] = (),
-    ) -> list[Line]:
+    ) -> list[Cause]:
         """The lines about the robots that need an operator."""
         # The monitor also counts the silence before a change of the site.
         silent_s = {
             x.walker.name: x.stall.seconds for x in findings if x.stall.cause is Immobility.SILENT
         }
         lines = list(_about_positions(walkers, silent_s, now))
-        named = {name for line in lines for name in line.robots}
+        named = {one.subject.name for one in lines}
         for finding in sorted(findings, key=lambda one: one.walker.name):
             if finding.walker.name not in named and (code := _code(finding)):
                 place = self._place(finding.walker, roadmap)
                 has_left = finding.walker.name in former_members
                 lines.append(_line(code, finding, place, roadmap, has_left))
-        named = {name for line in lines for name in line.robots}
+        named = {one.subject.name for one in lines}
         self._places = {name: x for name, x in self._places.items() if name in named}
         return lines
 
@@ -171,46 +136,45 @@ class RobotAlerts:
         return known[1]
 
 
-def about_barrier(barrier: Barrier) -> Line:
+def about_barrier(barrier: Barrier) -> Cause:
     """The line about something that is no teammate, and leaves no route."""
     advice = _AFTER_WAITS[barrier.wait.kind]
     why = f' ({barrier.wait.detail})' if barrier.wait.detail else ''
     name, blocker = barrier.obstruction.robot, barrier.obstruction.barrier
     subject = Subject(BARRIER_KINDS[barrier.wait.kind], barrier.wait.blocked_by or name)
-    text, where = f'{name} blocks the way{why}; {advice}', blocker.at if blocker else None
-    return Line('floor_blocked', text, subject=subject, where=where)
+    what, where = f'{name} blocks the way{why}', blocker.at if blocker else None
+    return cause_of(subject, what, advice, code='floor_blocked', where=where)
 
 
-def about_failures(failing: Iterable[FailingTask]) -> Iterator[Line]:
+def about_failures(failing: Iterable[FailingTask]) -> Iterator[Cause]:
     """One line for each task that keeps failing, from the last word on it."""
     for task_id, one in sorted({x.task_id: x for x in failing}.items()):
-        text = (
-            f'{task_id} keeps failing on {", ".join(one.robots[:MOST_NAMED])}: {one.detail}; '
-            'remove the cause, or cancel the task'
+        robots = tuple(one.robots[:MOST_NAMED])
+        yield cause_of(
+            Subject('task', task_id),
+            f'{task_id} keeps failing on {", ".join(robots)}: {one.detail}',
+            'remove the cause, or cancel the task',
+            Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id}),
+            code=KEEPS_FAILING,
+            involved=robots,
         )
-        cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
-        subject, robots = Subject('task', task_id), tuple(one.robots[:MOST_NAMED])
-        yield Line(KEEPS_FAILING, text, (cancel,), subject=subject, involved=robots)
 
 
 def _about_positions(
     walkers: Mapping[RobotId, Walker], silent_s: Mapping[RobotId, float], now: float
-) -> Iterator[Line]:
-    doubted, unheard = list[Cause](), list[Cause]()
+) -> Iterator[Cause]:
     for name, one in sorted(walkers.items()):
         if one.doubt is not None and one.doubt.elsewhere and not one.is_vehicle:
             locate = Remedy(f'Tell {name} where it stands', 'locate', {'robot': name})
-            doubted.append(Cause(subject_of(one), f'{name}: {_DOUBTED}', (locate,)))
+            what, advice = f'{name}: {_DOUBTED}', f'run `muster locate {name}`'
+            yield cause_of(subject_of(one), what, advice, locate, code='pose_doubted')
         elif max(now - one.heard_at, silent_s.get(name, 0)) > UNHEARD_S and (
             one.number < 0 or one.may_be_anywhere
         ):
             clear = advice_for(name, Immobility.SILENT)[2]
-            unheard.append(Cause(subject_of(one), f'{name}: {_UNHEARD}', clear))
-    lists = ('pose_doubted', _DOUBTED, doubted), ('member_unheard', _UNHEARD, unheard)
-    for code, text, parts in lists:
-        if names := tuple(part.subject.name for part in parts):
-            remedies = tuple(x for part in parts for x in part.remedies)
-            yield Line(code, f'{", ".join(names)}: {text}', remedies, names, parts=(*parts,))
+            advice = f'start it and its driver, or {_CLEAR.format(robot=name)}'
+            what = f'{name}: {_UNHEARD}'
+            yield cause_of(subject_of(one), what, advice, *clear, code='member_unheard')
 
 
 def advice_for(
@@ -238,7 +202,7 @@ def _code(finding: Finding) -> str:
     return 'robot_stuck' if keeps_work or stall.cause in (None, Immobility.WAITING) else ''
 
 
-def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: bool) -> Line:
+def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: bool) -> Cause:
     robot, stall = finding.walker.name, finding.stall
     if stall.cause is not None and stall.cause is not Immobility.WAITING:
         is_vehicle = finding.walker.is_vehicle
@@ -257,14 +221,14 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: b
             f'fetch it, and then run `muster locate {robot}`, or {_CLEAR.format(robot=robot)}'
         )
     blocks = ', and blocks others' if finding.is_blocking else ''
-    text = f'{robot}, near {place}, {state}{blocks}; {advice}'
+    what = f'{robot}, near {place}, {state}{blocks}'
     condition = Condition[stall.cause.name] if stall.cause else Condition.STALLED
     condition = Condition.HAS_LEFT if is_silent and has_left else condition
     facts = Facts(condition, stall.wait, near=place, is_jam=advice == _JAMMED)
     is_paused = stall.wait is not None and stall.wait.kind is WaitKind.PAUSE
     involved = (TEAM.name,) * (is_paused or condition is Condition.TEAM_PAUSED)
     subject = subject_of(finding.walker)
-    return Line(code, text, remedies, (robot,), subject, facts=facts, involved=involved)
+    return cause_of(subject, what, advice, *remedies, code=code, facts=facts, involved=involved)
 
 
 def _ends_of(wait: Wait, robot: RobotId, task: TaskId) -> tuple[Remedy, ...]:

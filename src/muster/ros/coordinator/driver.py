@@ -25,7 +25,7 @@ from typing import Any, Protocol
 import msgspec
 from rclpy.lifecycle import LifecycleNode
 
-from muster.core.alerts import Cause, Subject
+from muster.core.alerts import Cause, Subject, cause_of
 from muster.core.coordinator.base import effects
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import (
@@ -488,10 +488,8 @@ class Driver:
 
 
 def _restored(task_id: str) -> Cause:
-    text = (
-        f'{task_id} may have been done after the backup was made: check it, then '
-        f'`muster interrupt {task_id} --resume` or `muster cancel {task_id}`'
-    )
+    what = f'{task_id} may have been done after the backup was made'
+    advice = f'check it, then `muster interrupt {task_id} --resume` or `muster cancel {task_id}`'
     again = Remedy(f'Do {task_id} again', 'resume_task', {'task_id': task_id})
     cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
-    return Cause(Subject('task', task_id), text, (again, cancel))
+    return cause_of(Subject('task', task_id), what, advice, again, cancel)

@@ -65,6 +65,7 @@ class SimulatedBody(abc.ABC):
         self.pose = pose
         self.battery = battery
         self.has_fallen = False
+        self.is_stopped = False
         self.defects: list[str] = []
         """Reasons for which it stands and cannot work."""
         self.lost_capabilities: list[str] = []

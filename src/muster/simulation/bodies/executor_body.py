@@ -123,7 +123,6 @@ class ExecutorBody(SimulatedBody):
         """By name, for faults to be added to."""
         self.last = IDLE
         """The step that the body is carrying out."""
-        self.is_stopped = False
         """By an operator's emergency stop, which outlives the process."""
         self.stops = 0
         """How often its emergency stop has been pressed."""

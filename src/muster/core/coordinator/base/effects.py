@@ -213,7 +213,7 @@ class Warn(msgspec.Struct, frozen=True):
     def alerts(self, robot: RobotId, at: float) -> list[OpenAlert]:
         """One for each subject, as if a robot raised them at a team time."""
         causes = self.causes or (Cause(Subject('robot', robot), self.text, self.remedies),)
-        causes = tuple(msgspec.structs.replace(one, facts=msgspec.UNSET) for one in causes)
+        causes = tuple(msgspec.structs.replace(x, facts=msgspec.UNSET, code='') for x in causes)
         return [
             OpenAlert(self.code, x, robot, self.level, at, at) for x in causes if self.is_active
         ]

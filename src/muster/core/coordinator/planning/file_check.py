@@ -19,7 +19,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 import msgspec
 
-from muster.core.alerts import Cause, Subject
+from muster.core.alerts import Subject, cause_of
 from muster.core.allocation.config import SkillProfile
 from muster.core.allocation.mission_profile import kinds_of
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -133,9 +133,9 @@ class FileCheck:
         self.unknown.forget_unused()
         if (text := _listed([line for _, line in needs])) != self._of_tasks:
             self._of_tasks = text
-            advice = 'Restore that and restart, or cancel the task'
-            causes = tuple(Cause(Subject('task', x), f'{line}. {advice}') for x, line in needs)
-            text = f'{text}. {advice}' if text else 'all open tasks are known'
+            advice = 'restore that and restart, or cancel the task'
+            causes = tuple(cause_of(Subject('task', x), line, advice) for x, line in needs)
+            text = f'{text}; {advice}' if text else 'all open tasks are known'
             self._outbox.warn(Warn('unknown_work', bool(needs), text, causes=causes))
 
     def _compare_with_peers(self) -> None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 
-from muster.core.alerts import Cause, Subject
+from muster.core.alerts import Subject, cause_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
@@ -67,12 +67,13 @@ class SiteAlerts:
     def _unknown_closures(self) -> Warn:
         unknown = sorted(self._ledger.closed_lanes - self._config.roadmap.lanes)
         causes = (
-            Cause(
+            cause_of(
                 Subject('lane', f'{a} to {b}'),
-                f'a closed lane is not in its world file, so the closure has no effect: {a} to '
-                f'{b}; if a place was renamed, close the lane by its new name; then `muster lane '
-                'open` the old',
-                (Remedy(f'Drop the closure of {a} to {b}', 'open_lane', {'a': a, 'b': b}),),
+                'a closed lane is not in its world file, so the closure has no effect: '
+                f'{a} to {b}',
+                'if a place was renamed, close the lane by its new name; then `muster lane open` '
+                'the old',
+                Remedy(f'Drop the closure of {a} to {b}', 'open_lane', {'a': a, 'b': b}),
             )
             for a, b in unknown
         )

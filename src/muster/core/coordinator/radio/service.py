@@ -20,7 +20,7 @@ from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace
 
-from muster.core.alerts import Condition, Facts, Subject
+from muster.core.alerts import Cause, Condition, Facts, Subject, cause_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.radio import dead_spots
@@ -33,7 +33,7 @@ from muster.core.ledger.commands import SetRadio
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task_index import LOADED
 from muster.core.loads import IN_HANDS
-from muster.core.progress.alerts import DEAD_SPOT, KEEPS_RESTARTING, Line
+from muster.core.progress.alerts import DEAD_SPOT, KEEPS_RESTARTING
 from muster.core.remedies import Remedy
 from muster.core.types import LEVEL_MARK, Instant, Pose2D, RobotId, TaskId
 
@@ -122,7 +122,7 @@ class RadioService:
 
     def alerts(
         self, config: CoordinatorConfig, ledger: Ledger, controller: TrafficController, now: float
-    ) -> Iterator[Line]:
+    ) -> Iterator[Cause]:
         """Yield the lines about dead spots and about tasks that keep starting over."""
         for spot in ledger.duty.dead_spots:
             what = f'{spot.robot} has retreated from there'
@@ -140,12 +140,13 @@ class RadioService:
         for task_id, count in sorted(restarts.items()):
             task = ledger.tasks.get(task_id)
             if count >= REPORTED_RESTARTS and task is not None and not task.state.is_final:
-                text = (
-                    f'{task_id} keeps starting over, because its robots lose their leader; '
-                    'improve the network, or raise `lease_s` above the longest gap'
+                yield cause_of(
+                    Subject('task', task_id),
+                    f'{task_id} keeps starting over, because its robots lose their leader',
+                    'improve the network, or raise `lease_s` above the longest gap',
+                    Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id}),
+                    code=KEEPS_RESTARTING,
                 )
-                cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
-                yield Line(KEEPS_RESTARTING, text, (cancel,), subject=Subject('task', task_id))
 
 
 def _has_left_a_load(robot: RobotId, ledger: Ledger) -> bool:
@@ -157,11 +158,11 @@ def _has_left_a_load(robot: RobotId, ledger: Ledger) -> bool:
 
 def _about_spot(
     config: CoordinatorConfig, at: Pose2D, facts: Facts, what: str, advice: str
-) -> Line:
+) -> Cause:
     where = f'{_position(at)}, near {config.roadmap.name_near(at)}'
-    text = f'there seems to be no radio at {where}: {what}; {advice}'
-    subject = Subject('area', _position(at))
-    return Line(DEAD_SPOT, text, subject=subject, where=at, facts=facts, involved=(facts.robot,))
+    what = f'there seems to be no radio at {where}: {what}'
+    subject, robots = Subject('area', _position(at)), (facts.robot,)
+    return cause_of(subject, what, advice, code=DEAD_SPOT, where=at, facts=facts, involved=robots)
 
 
 def spot_name(at: Pose2D) -> str:

@@ -8,11 +8,12 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
+from functools import partial
 
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from muster.core.alerts import TEAM, Subject
+from muster.core.alerts import TEAM, Cause, Subject, cause_of
 from muster.core.conditions import values_needed
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.geometry import segments, to_segment
@@ -31,7 +32,7 @@ from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.loads import UNNAMED, LoadEvent
 from muster.core.missions import step_in_words
-from muster.core.progress.alerts import OUTCOME_UNKNOWN, STATION_BLOCKED, Line
+from muster.core.progress.alerts import OUTCOME_UNKNOWN, STATION_BLOCKED
 from muster.core.remedies import Remedy
 from muster.core.stations import (
     ANYBODY,
@@ -52,6 +53,7 @@ COMMAND_S = 300.0
 """[s] for which a command may run without an alert, if its step states no `duration_s`."""
 SUPPLY_S = 120.0
 """[s] for which a source may report `empty` without an alert: it may be between two loads."""
+_blocked = partial(cause_of, code=STATION_BLOCKED)
 
 
 def station_statuses(ledger: Ledger, config: CoordinatorConfig) -> tuple[StationStatus, ...]:
@@ -159,7 +161,7 @@ class StationAlerts:
         """The subjects of all causes, including those that are too new for an alert."""
         return frozenset(self._since)
 
-    def lines(self, ledger: Ledger, alert_s: float, now: float, at: float) -> list[Line]:
+    def lines(self, ledger: Ledger, alert_s: float, now: float, at: float) -> list[Cause]:
         """Return a line for each cause that has lasted, at a work time and a team time."""
         found = {line.subject: line for line in _causes(ledger, at)}
         self._since = {subject: self._since.get(subject, now) for subject in found}
@@ -185,7 +187,7 @@ def _awaited_sources(ledger: Ledger) -> set[str]:
     }
 
 
-def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
+def _causes(ledger: Ledger, at: float) -> Iterator[Cause]:
     """Of several causes with one subject, the last is shown."""
     awaited: dict[str, Wait] = {}
     needed: dict[str, list[str]] = {}
@@ -199,23 +201,23 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
             needed.setdefault(wait.blocked_by, []).extend(_named_needs(ledger, task_id, wait))
     for name, wait in awaited.items():
         first = next(iter(members_of(name, ledger.station_configs())), name)
-        text = f'tasks wait for {wait.words}; see to it, and run `muster station set {first}`'
-        text += ''.join(f'; {one}' for one in needed[name][:MOST_NEEDS])
+        advice = f'see to it, and run `muster station set {first}`'
+        advice += ''.join(f'; {one}' for one in needed[name][:MOST_NEEDS])
         remedy = Remedy(
             f'I have emptied {first}', 'report_station', {'name': first, 'state': 'empty'}
         )
         remedies = (remedy,) if wait.detail == 'full' else ()
-        yield Line(STATION_BLOCKED, text, remedies, subject=Subject('station', name))
+        yield _blocked(Subject('station', name), f'tasks wait for {wait.words}', advice, *remedies)
     for name, station in ledger.stations.items():
-        if text := _trouble(name, station, ledger, at):
+        if words := _trouble(name, station, ledger, at):
             buttons = _command_remedies(name, station)
             subject, involved = Subject('station', name), (TEAM.name,) * _is_held(station, ledger)
-            yield Line(STATION_BLOCKED, text, buttons, subject=subject, involved=involved)
+            yield _blocked(subject, *words, *buttons, involved=involved)
     yield from (_about_occupants(name, ledger) for name in unsent(ledger))
     for name, entry in ledger.schedules.items():
         if entry.failures > MOST_MISSES:
-            text = f'the tasks of the standing order {name} keep failing; see `muster tasks`'
-            yield Line(STATION_BLOCKED, text, subject=Subject('schedule', name))
+            what = f'the tasks of the standing order {name} keep failing'
+            yield _blocked(Subject('schedule', name), what, 'see `muster tasks`')
 
 
 def _named_needs(ledger: Ledger, task_id: TaskId, wait: Wait) -> Iterator[str]:
@@ -236,16 +238,17 @@ def _named_needs(ledger: Ledger, task_id: TaskId, wait: Wait) -> Iterator[str]:
         yield f'{task_id} takes another load besides {", ".join(there[:MOST_NEEDS])}'
 
 
-def _about_occupants(name: str, ledger: Ledger) -> Line:
+def _about_occupants(name: str, ledger: Ledger) -> Cause:
     station = ledger.stations[name]
     robots = station.in_reach or tuple(filter(None, station.occupants))
-    text = (
+    return _blocked(
+        Subject('station', name),
         f'a command waits until {" and ".join(robots) or "every robot"} has left the reach of '
-        f'{name}; let it go on, or move it away and run `muster floor clear`'
+        f'{name}',
+        'let it go on, or move it away and run `muster floor clear`',
+        *(Remedy(f'I have moved {x} away', 'clear_floor', {'robot': x}) for x in robots),
+        involved=robots,
     )
-    remedies = (Remedy(f'I have moved {x} away', 'clear_floor', {'robot': x}) for x in robots)
-    subject = Subject('station', name)
-    return Line(STATION_BLOCKED, text, tuple(remedies), subject=subject, involved=robots)
 
 
 def _command_remedies(name: str, station: Station) -> tuple[Remedy, ...]:
@@ -268,23 +271,27 @@ def _is_held(station: Station, ledger: Ledger) -> bool:
     return bool(command and command.state == 'pending' and stops and stops.open)
 
 
-def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> str:
+def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> tuple[str, str] | None:
+    """Say what is wrong with a station, and what to do."""
     if station.state in OUT_OF_SERVICE:
         reason = station.reason and f' ({station.reason})'
-        return f'{name} is {station.state}{reason}; check it, or run `muster station set`'
+        return f'{name} is {station.state}{reason}', 'check it, or run `muster station set`'
     if station.misses > MOST_MISSES and station.available and not station.config.is_reported:
-        return f'robots miss a load in {name}; count its loads, and run `muster station set`'
+        return f'robots miss a load in {name}', 'count its loads, and run `muster station set`'
     if station.misses > MOST_MISSES:
-        return f'{name} reports a load, but robots find none; check its sensor and its place'
+        return f'{name} reports a load, but robots find none', 'check its sensor and its place'
     if (command := station.command) is None or not command.is_open:
-        return ''
+        return None
     if _is_held(station, ledger):
         return (
-            f'{command.name} is not sent to {name}; end any stop of all with `muster estop --all '
-            '--release`, and check the link to its equipment'
+            f'{command.name} is not sent to {name}',
+            (
+                'end any stop of all with `muster estop --all --release`, and check the link '
+                'to its equipment'
+            ),
         )
     if command.state == 'pending':
-        return f'nothing sends {command.name} to {name}; start the link to its equipment'
+        return f'nothing sends {command.name} to {name}', 'start the link to its equipment'
     task = ledger.tasks.get(command.task_id)
     is_orphan = task is None or task.state.is_final or command.is_abandoned
     steps = task.spec.steps[command.step - 1 :] if task else ()
@@ -292,28 +299,30 @@ def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> str:
     is_late = command.state == 'sent' and command.age_s(at) > (planned_s or COMMAND_S)
     if is_late or (is_orphan and command.state == 'unknown'):
         return (
-            f'{name} has not reported the end of {command.name}; make sure that it neither '
-            'runs nor still has the request, and run '
-            f'`muster station command {name} {command.number} done`, or `failed`'
+            f'{name} has not reported the end of {command.name}',
+            (
+                'make sure that it neither runs nor still has the request, and run '
+                f'`muster station command {name} {command.number} done`, or `failed`'
+            ),
         )
-    return ''
+    return None
 
 
-def _about_outcome(task: Task) -> Line:
+def _about_outcome(task: Task) -> Cause:
     steps = task.spec.steps
     index = [one.status for one in steps].index(StepStatus.STARTED)
-    text = (
-        f'{step_in_words(steps, index)} of {task.id} may have run, and its outcome is unknown; '
+    what = f'{step_in_words(steps, index)} of {task.id} may have run, and its outcome is unknown'
+    advice = (
         f'find out, and run `muster confirm {task.id} --step {index + 1} --outcome done`, '
         '`repeat` or `failed`'
     )
     if needed := values_needed(steps, index):
-        text += f'; `done` needs `--values` with {", ".join(needed)}, which later steps use'
+        advice += f'; `done` needs `--values` with {", ".join(needed)}, which later steps use'
     if steps[index].command:
-        text += '; before `repeat`, make sure that the machine no longer has the first request'
+        advice += '; before `repeat`, make sure that the machine no longer has the first request'
     labels = {'done': 'It was done', 'repeat': 'It was not done: run it', 'failed': 'Give it up'}
     remedies = tuple(
         Remedy(label, 'confirm', {'task_id': task.id, 'step': str(index + 1), 'outcome': outcome})
         for outcome, label in labels.items()
     )
-    return Line(OUTCOME_UNKNOWN, text, remedies, subject=Subject('task', task.id))
+    return cause_of(Subject('task', task.id), what, advice, *remedies, code=OUTCOME_UNKNOWN)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.core.alerts import Cause, Facts, Subject
+from muster.core.alerts import Cause, Facts, Subject, cause_of
 from muster.core.coordinator.base.effects import Warn
 from muster.core.ledger.loads.history import unattended
 from muster.core.ledger.state import LedgerState
@@ -66,13 +66,14 @@ def _has_arrived(task: Task, report: Cargo) -> bool:
 def _held(task: Task, report: Cargo) -> Cause:
     """A stopped robot keeps its hands closed, so nobody can fetch its load."""
     robot = report.robot
-    text = (
-        f'{report.name} of {task.id} was last in the hands of {robot}, which is stopped; run '
-        f'`muster estop {robot} --release`'
+    return cause_of(
+        Subject('load', report.name),
+        f'{report.name} of {task.id} was last in the hands of {robot}, which is stopped',
+        f'run `muster estop {robot} --release`',
+        Remedy(f'Release {robot}', 'release_estop', {'robot': robot}),
+        where=report.at,
+        facts=Facts(robot=robot, near=report.place),
     )
-    release = Remedy(f'Release {robot}', 'release_estop', {'robot': robot})
-    facts = Facts(robot=robot, near=report.place)
-    return Cause(Subject('load', report.name), text, (release,), report.at, facts)
 
 
 def _cause(task: Task, report: Cargo) -> Cause:
@@ -81,12 +82,13 @@ def _cause(task: Task, report: Cargo) -> Cause:
     if report.event == LoadEvent.MISSING:
         verb = f'was not found by {report.robot} near'
     state = f'is {task.state.name}' if task.state.is_final else 'has not recovered it'
-    text = (
-        f'{name} {verb} {in_words(report)}, and {task.id} {state}. Submit a delivery that names '
-        'it, or move it and run `muster load found` or `muster load removed`'
+    what = f'{name} {verb} {in_words(report)}, and {task.id} {state}'
+    advice = (
+        'submit a delivery that names it, or move it and run `muster load found` or '
+        '`muster load removed`'
     )
     remedy = Remedy(f'I have taken {name} away', 'remove_load', {'name': name})
     is_unseen = report.event in (*IN_HANDS, LoadEvent.MISSING)
     facts = Facts(robot=report.robot if is_unseen else '', near=report.place)
     remedies = (remedy,) if task.state.is_final else ()
-    return Cause(Subject('load', name), text, remedies, report.at, facts)
+    return cause_of(Subject('load', name), what, advice, *remedies, where=report.at, facts=facts)

@@ -15,9 +15,12 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Collection, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
+from functools import partial
 
-from muster.core.alerts import Condition, Facts, Subject
+from msgspec.structs import replace
+
+from muster.core.alerts import TEAM, Cause, Condition, Facts, Subject, cause_of
 from muster.core.allocation.capabilities import shortfall
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -27,7 +30,7 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.floor.messages import Immobility
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
-from muster.core.progress.alerts import Line, advice_for
+from muster.core.progress.alerts import advice_for
 from muster.core.progress.obstructions import Obstructions
 from muster.core.progress.recovery import STALL_S
 from muster.core.remedies import Remedy
@@ -36,6 +39,7 @@ from muster.core.types import Pause, RobotId, RobotProfile, TaskId, TaskState
 from muster.core.waits import LANE_MARK, Wait, WaitKind
 
 CODE = 'tasks_blocked'
+_blocked = partial(cause_of, code=CODE)
 _KINDS = ('team', 'task', 'lane', 'area', 'robot', 'vehicle')
 PERIOD_S = 2.0
 TASKS_PER_LOOK = 8
@@ -60,7 +64,7 @@ class Robots:
 
 @dataclass
 class _Cause:
-    line: Line
+    line: Cause
     task_id: TaskId
     due_at: float
     seen_at: float
@@ -86,7 +90,7 @@ class StuckTasks:
 
     def lines(
         self, config: CoordinatorConfig, ledger: Ledger, robots: Robots, now: float, at: float
-    ) -> list[Line]:
+    ) -> list[Cause]:
         """One line for each cause that has lasted, at a steady time and a team time."""
         if now >= self._due:
             self._due = now + PERIOD_S
@@ -117,7 +121,7 @@ class StuckTasks:
         explanation = self._explain(task.id)
         if explanation is None or task.spec.earliest_start_s > at:
             return
-        waits, found = explanation.waits, list[tuple[Line, float]]()
+        waits, found = explanation.waits, list[tuple[Cause, float]]()
         alert_s = config.recovery.other.alert_s
         halt = Wait(WaitKind.EVACUATION if ledger.duty.is_evacuating else WaitKind.PAUSE)
         if task.state is TaskState.EXECUTING and task.robot not in ledger.vehicles:
@@ -159,35 +163,38 @@ def _ends_by_itself(wait: Wait) -> bool:
     return wait.kind not in (WaitKind.ROBOT, WaitKind.PAUSE, WaitKind.AREA)
 
 
-def _of_wait(wait: Wait, task: Task, config: CoordinatorConfig, ledger: Ledger) -> Iterator[Line]:
+def _of_wait(wait: Wait, task: Task, config: CoordinatorConfig, ledger: Ledger) -> Iterator[Cause]:
     match wait.kind:
         case WaitKind.EVACUATION:
-            text = 'tasks wait for the end of the evacuation; run `muster evacuate --end`'
-            yield Line(CODE, text, (Remedy('End the evacuation', 'end_evacuation'),))
+            what = 'tasks wait for the end of the evacuation'
+            end = Remedy('End the evacuation', 'end_evacuation')
+            yield _blocked(TEAM, what, 'run `muster evacuate --end`', end)
         case WaitKind.PAUSE if not (wait.blocked_by or ledger.duty.is_evacuating):
-            text = 'tasks wait because the team is paused; run `muster resume`'
-            yield Line(CODE, text, (Remedy('Resume the team', 'resume'),))
+            what = 'tasks wait because the team is paused'
+            yield _blocked(TEAM, what, 'run `muster resume`', Remedy('Resume the team', 'resume'))
         case WaitKind.RESUMPTION if not task.may_have_been_done:
-            text = f'{task.id} is interrupted; run `muster interrupt {task.id} --resume`'
-            yield _about_task(task, text, 'Resume', 'resume_task')
+            advice = f'run `muster interrupt {task.id} --resume`'
+            yield _about_task(task, f'{task.id} is interrupted', advice, 'Resume', 'resume_task')
         case WaitKind.ROUTE:
             for a, b in (x for x in ledger.closed_lanes if LANE_MARK.join(x) == wait.blocked_by):
-                text = f'tasks wait for the closed lane {a} to {b}; run `muster lane open {a} {b}`'
-                remedy = Remedy(f'Open {a} to {b}', 'open_lane', {'a': a, 'b': b})
-                yield Line(CODE, text, (remedy,), subject=Subject('lane', f'{a} to {b}'))
+                yield _blocked(
+                    Subject('lane', f'{a} to {b}'),
+                    f'tasks wait for the closed lane {a} to {b}',
+                    f'run `muster lane open {a} {b}`',
+                    Remedy(f'Open {a} to {b}', 'open_lane', {'a': a, 'b': b}),
+                )
         case WaitKind.AREA:
             for area in lasting_areas(task, config, ledger):
                 advice = 'remove it from the site when the floor is free again'
-                text = f'tasks wait for {area.words}; {advice}'
-                yield Line(CODE, text, subject=Subject('area', area.name))
+                yield _blocked(Subject('area', area.name), f'tasks wait for {area.words}', advice)
         case WaitKind.CONFIRMATION:
             step = f' --step {task.progress.step + 1}' if task.progress else ''
             advice = f'run `muster confirm {task.id}{step}`'
-            text = f'{task.robot} waits for the confirmation of {task.id}; {advice}'
-            yield _about_task(task, text, 'Confirm', 'confirm')
+            what = f'{task.robot} waits for the confirmation of {task.id}'
+            yield _about_task(task, what, advice, 'Confirm', 'confirm')
 
 
-def _of_held_robot(name: RobotId, ledger: Ledger, robots: Robots) -> Iterator[Line]:
+def _of_held_robot(name: RobotId, ledger: Ledger, robots: Robots) -> Iterator[Cause]:
     """The cause of a task that waits for one robot, if an operator has stopped or paused that."""
     state = robots.hindered.get(name)
     if state in (Immobility.STOPPED, Immobility.PAUSED) and name not in robots.named:
@@ -200,7 +207,7 @@ def _of_robots(
     config: CoordinatorConfig,
     ledger: Ledger,
     robots: Robots,
-) -> Iterator[tuple[Line, float]]:
+) -> Iterator[tuple[Cause, float]]:
     """The causes of a task that no robot at work will ever get to."""
     able = [
         name for name, has in _workers(config, ledger).items() if _can(task, name, has, config)
@@ -221,13 +228,12 @@ def _of_robots(
             after_s = config.recovery.other.alert_s - STALL_S * (cause is not None)
             yield _about_robot(name, cause, ledger), after_s
     elif task.spec.robot and ledger.has_left(task.spec.robot):
-        text = f'{task.id} needs {task.spec.robot}, which has left the team; amend or cancel it'
-        line = replace(_about_task(task, text, 'Cancel', 'cancel'), involved=(task.spec.robot,))
-        yield line, config.recovery.other.alert_s
+        line = _about_task(task, f'{task.id} needs {task.spec.robot}, which has left the team')
+        yield replace(line, involved=(task.spec.robot,)), config.recovery.other.alert_s
     elif is_untaken:
         whys = '; '.join(f'{x} {why}' for x, why in list(explanation.refusals.items())[:4])
-        text = f'no robot takes {task.id}: {whys or "none of them bids"}; amend or cancel it'
-        yield _about_task(task, text, 'Cancel', 'cancel'), UNTAKEN_S
+        what = f'no robot takes {task.id}: {whys or "none of them bids"}'
+        yield _about_task(task, what), UNTAKEN_S
 
 
 def _has_timed_area(config: CoordinatorConfig, at: float) -> bool:
@@ -237,7 +243,7 @@ def _has_timed_area(config: CoordinatorConfig, at: float) -> bool:
     return any(one.name in names and not one.speed for one in book.areas)
 
 
-def _about_robot(name: RobotId, cause: Immobility | None, ledger: Ledger) -> Line:
+def _about_robot(name: RobotId, cause: Immobility | None, ledger: Ledger) -> Cause:
     if cause is not None:
         state, advice, remedies = advice_for(name, cause, is_vehicle=name in ledger.vehicles)
         condition = Condition[cause.name]
@@ -249,8 +255,8 @@ def _about_robot(name: RobotId, cause: Immobility | None, ledger: Ledger) -> Lin
         state, advice, remedies = 'is off the floor', 'start it, or amend its tasks', ()
         condition = Condition.OFF_THE_FLOOR
     subject = Subject('vehicle' if name in ledger.vehicles else 'robot', name)
-    text = f'tasks wait for {name}, which {state}; {advice}'
-    return Line(CODE, text, remedies, subject=subject, facts=Facts(condition))
+    what = f'tasks wait for {name}, which {state}'
+    return _blocked(subject, what, advice, *remedies, facts=Facts(condition))
 
 
 def _workers(config: CoordinatorConfig, ledger: Ledger) -> dict[RobotId, RobotProfile]:
@@ -269,6 +275,12 @@ def _can(task: Task, name: RobotId, has: RobotProfile, config: CoordinatorConfig
     return any(not shortfall(spec, skill, x, has.capabilities, has.quantities) for x in roles)
 
 
-def _about_task(task: Task, text: str, verb: str, operation: str) -> Line:
+def _about_task(
+    task: Task,
+    what: str,
+    advice: str = 'amend or cancel it',
+    verb: str = 'Cancel',
+    operation: str = 'cancel',
+) -> Cause:
     remedy = Remedy(f'{verb} {task.id}', operation, {'task_id': task.id})
-    return Line(CODE, text, (remedy,), subject=Subject('task', task.id))
+    return _blocked(Subject('task', task.id), what, advice, remedy)

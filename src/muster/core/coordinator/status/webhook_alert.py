@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
-from muster.core.alerts import Cause, Subject
+from muster.core.alerts import Subject, cause_of
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.core.types import NOTICES, Delivery
@@ -17,7 +17,7 @@ STALLED_S = 15.0
 """[s] of failures without progress. Less, and every restart of a receiver raises the alert."""
 PERIOD_S = 1.0
 OVER = 'no webhook is stalled, or another robot leads'
-ADVICE = 'Repair the receiver, or run `muster webhook skip` with its name'
+ADVICE = 'repair the receiver, or run `muster webhook skip` with its name'
 
 
 class WebhookAlert:
@@ -45,10 +45,11 @@ class WebhookAlert:
             if now - self._since[key] >= STALLED_S
         }
         causes = (
-            Cause(
+            cause_of(
                 Subject('webhook', name),
-                f'webhook {name} is stalled: {error}. {ADVICE}',
-                (Remedy(f'Skip what {name} does not take', 'skip_delivery', {'name': name}),),
+                f'webhook {name} is stalled: {error}',
+                ADVICE,
+                Remedy(f'Skip what {name} does not take', 'skip_delivery', {'name': name}),
             )
             for name, error in sorted(stalled.items())
         )

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from muster.core.alerts import TEAM, Cause, Subject
+from muster.core.alerts import TEAM, Cause, Subject, cause_of
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.core.services.vehicles.guest import SILENT, Guest
@@ -18,7 +18,7 @@ ALERT_S = 10.0
 FACTSHEET_S = 20.0
 """[s] that a vehicle gets to state its size."""
 NOWHERE = ' and holds no floor, so robots do not avoid it'
-SEE_TO_IT = 'See to it; if it has been taken off the floor, run `muster floor clear` with its name'
+SEE_TO_IT = 'see to it; if it has been taken off the floor, run `muster floor clear` with its name'
 
 
 def vehicle_alerts(guests: Mapping[RobotId, Guest], cut_s: float, now: float) -> Iterator[Warn]:
@@ -29,8 +29,8 @@ def vehicle_alerts(guests: Mapping[RobotId, Guest], cut_s: float, now: float) ->
     cut_s : [s] since a member last reached the broker.
     """
     is_cut = bool(guests) and cut_s >= ALERT_S
-    text = 'no member reaches the broker, so vehicles keep their floor; restore the broker'
-    yield Warn.about('broker_unreachable', [Cause(TEAM, text)] * is_cut)
+    what = 'no member reaches the broker, so vehicles keep their floor'
+    yield Warn.about('broker_unreachable', [cause_of(TEAM, what, 'restore the broker')] * is_cut)
     standing = (_subject(name) for name, x in guests.items() if x.supervisor.may_be_stuck)
     yield Warn.about('vehicle_unfit', _unfit({} if is_cut else guests, now), undecided=standing)
     yield Warn.about('vehicle_not_stopped', _not_stopped(guests), is_critical=True)
@@ -54,15 +54,15 @@ def _unfit(guests: Mapping[RobotId, Guest], now: float) -> Iterator[Cause]:
             remedies.append(Remedy(label, 'clear_floor', {'robot': name}))
         elif record is not None and (record.is_stopped or record.stop_reason):
             remedies.append(Remedy(f'Release {name}', 'release_estop', {'robot': name}))
-        text = f'{name} {trouble}{"" if guest.has_floor else NOWHERE}. {SEE_TO_IT}'
-        yield Cause(_subject(name), text, tuple(remedies))
+        what = f'{name} {trouble}{"" if guest.has_floor else NOWHERE}'
+        yield cause_of(_subject(name), what, SEE_TO_IT, *remedies)
 
 
 def _not_stopped(guests: Mapping[RobotId, Guest]) -> Iterator[Cause]:
     for name, guest in guests.items():
         if doubt := guest.supervisor.unconfirmed_stop:
-            text = f'{name} {doubt}. It may still move: use its own emergency stop'
-            yield Cause(_subject(name), text)
+            what = f'{name} {doubt}. It may still move'
+            yield cause_of(_subject(name), what, 'use its own emergency stop')
 
 
 def _loaded(guests: Mapping[RobotId, Guest]) -> Iterator[Cause]:
@@ -75,17 +75,17 @@ def _loaded(guests: Mapping[RobotId, Guest]) -> Iterator[Cause]:
         if state.loads is None:
             advice += f' and run `muster resume --robot {name}`'
             remedies.append(Remedy(f'I have unloaded {name}', 'resume_robot', {'robot': name}))
-        text = f'{name} {carries} the load of {load.task_id}, which it does no more; {advice}'
-        yield Cause(_subject(name), text, tuple(remedies))
+        what = f'{name} {carries} the load of {load.task_id}, which it does no more'
+        yield cause_of(_subject(name), what, advice, *remedies)
 
 
 def _of_unknown_size(guests: Mapping[RobotId, Guest], now: float) -> Iterator[Cause]:
     for name, guest in guests.items():
         record, heard_s = guest.record, now - guest.supervisor.first_heard_at
         if record is not None and record.is_size_guessed and heard_s >= FACTSHEET_S:
-            text = (
+            yield cause_of(
+                _subject(name),
                 f'the radius of {name} ({record.empty_radius_m or record.radius_m:.2f} m) is a '
-                'guess, because no factsheet gives an outline; set radius_m in the team file, '
-                'measured from the point whose position it reports'
+                'guess, because no factsheet gives an outline',
+                'set radius_m in the team file, measured from the point whose position it reports',
             )
-            yield Cause(_subject(name), text)
