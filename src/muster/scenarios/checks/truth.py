@@ -21,6 +21,7 @@ from muster.core.membership.clocks import TOLERANCE_S
 from muster.core.stations import OUT_OF_SERVICE
 from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, StepStatus, TaskId, separation
 from muster.execution.people.memory import KEEP_S
+from muster.execution.senses.inputs import BATTERY
 from muster.execution.skills import SkillStep
 from muster.scenarios.checks.orders import Orders, lane_name
 from muster.scenarios.checks.track import Track
@@ -352,6 +353,9 @@ class Truth:
         is_impaired |= camera is not None and has_started and not robot.is_stalled
         # A stop can begin and end between two looks.
         was_stopped, self._stops[name] = body.stops > self._stops[name], body.stops
+        # Nobody hears of a fresh battery while its gauge has failed.
+        is_unread = any(source == BATTERY for source, _ in body.input_faults.values())
+        was_low = is_unread and self.held(name, Fact.RUN_DOWN, within_s=1.5 * PERIOD_S)
         return {
             Fact.SILENT: not robot.is_up or robot.is_stalled,
             Fact.NO_RADIO: not robot.has_radio,
@@ -365,7 +369,7 @@ class Truth:
             Fact.OFF_THE_FLOOR: name in self.orders.in_workshop,
             Fact.AT_WORK: work is not None,
             Fact.LOADED: bool(load),
-            Fact.RUN_DOWN: body.battery.level < robot.config.own_motion.charge_below,
+            Fact.RUN_DOWN: was_low or body.battery.level < robot.config.own_motion.charge_below,
         }
 
     def _has_wrong_clock(self, name: RobotId) -> bool:
