@@ -89,6 +89,7 @@ ONCE_FAILED_WITH_ORDERS = {
     20928: 'the operator took a request for help, and never answered it',
     21124: 'the checker expected a load of unknown name to be told from those that were counted',
     21345: 'an order went on waiting for a load that another order had set down outside stations',
+    21782: 'hands that went on opening when a person took control passed for a hand-over',
 }
 
 

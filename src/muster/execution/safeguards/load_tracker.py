@@ -386,7 +386,7 @@ class LoadTracker:
         spec = execution.spec if execution is not None else None
         if load.is_released or (spec is not None and spec.robots_needed > 1):
             return
-        if load.is_opening and execution is None:
+        if load.is_opening and not _belongs(load, execution):
             self._leave(load, view, self.places)
             return
         stop = spec.stops[-1] if spec is not None and spec.stops else None
