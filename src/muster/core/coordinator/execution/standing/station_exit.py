@@ -22,6 +22,8 @@ from muster.core.types import Outcome, Pose2D, separation
 
 SPARE_M = 0.1
 """[m] by which a goal is further out than needed, because a body stops only near it."""
+EDGE_M = 0.01
+"""[m] likewise for a robot that comes up to the edge, since that stops short of its goal."""
 RUN_OUT_M = 0.5
 """[m] by which a robot walks further out, so that it leaves the reach at full speed."""
 M_PER_RAD = 0.5
@@ -118,10 +120,10 @@ class StationExit:
         """Return where a robot that has walked out to a goal can wait nearer to the machine."""
         reaches = self._reaches(self._ledger.duty.occupied, body)
         station, metres = min(reaches, key=lambda one: separation(one[0], goal) - one[1])
-        share, spots = (metres + SPARE_M + 0.01) / separation(station, goal), self._config.spots
+        share, spots = (metres + EDGE_M + 0.01) / separation(station, goal), self._config.spots
         x, y = station.x + share * (goal.x - station.x), station.y + share * (goal.y - station.y)
         edge = Pose2D(x, y, math.atan2(station.y - y, station.x - x), goal.level)
-        is_clear = _is_outside(edge, self._reaches(self._config.stations, body))
+        is_clear = _is_outside(edge, self._reaches(self._config.stations, body), EDGE_M)
         if not (spots and is_clear and share < 1.0 and self._can_wait_at(edge, goal)):
             return None
         rows, off_lane_m = spots.around(station)
@@ -134,5 +136,5 @@ class StationExit:
             self._failed = (*self._failed, walked.spec.stops[0].pose)[-MOST_FAILED:]
 
 
-def _is_outside(spot: Pose2D, reaches: Iterable[Reach]) -> bool:
-    return all(separation(spot, at) >= metres + SPARE_M for at, metres in reaches)
+def _is_outside(spot: Pose2D, reaches: Iterable[Reach], spare_m: float = SPARE_M) -> bool:
+    return all(separation(spot, at) >= metres + spare_m for at, metres in reaches)
