@@ -38,7 +38,7 @@ def follow_moves(state: LedgerState, counted_at: str = '') -> None:
             _count(state, before, after, counted_at)
             _call_tasks(state, after or before)
             is_freed = before and (before.report.is_kept or before.location == Location.LOAD)
-            if is_freed and state.all_have(Feature.KEPT_FACTS):
+            if is_freed and state.job_records and state.all_have(Feature.KEPT_FACTS):
                 state.needs_job_review = True  # A task that waits for it may have no visit.
         for name in sorted({_station_of(state, before) for before, _ in moves} - {''}):
             _remove_rows(state, name)
