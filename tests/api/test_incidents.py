@@ -137,6 +137,24 @@ def test_robots_that_are_stuck_at_a_door_are_one_incident_from_the_start():
     assert (early.place, early.next_step) == ('at pharmacy', 'Check the door')
 
 
+def test_an_alert_that_outlasts_a_stop_does_not_show_the_team_as_stopped():
+    release = (Remedy('Release r1', 'release_estop', {'robot': 'r1'}),)
+    old = alert('tasks_blocked', 'r1', remedies=release)
+    (found,) = incidents([old], known(team(r2=STOPPED, r3=STOPPED)))
+    assert (found.id, found.is_stale) == ('stopped:r1', True)
+    (found,) = incidents([old], known(team(r1=STOPPED)))
+    assert (found.id, found.is_stale) == ('stopped:r1', False)
+
+
+def test_a_robot_that_has_left_is_one_incident_whoever_tells_of_it():
+    clear = (Remedy('I have carried r9 away', 'clear_floor', {'robot': 'r9'}),)
+    down, blocks = (alert(x, 'r9', remedies=clear) for x in ('robot_down', 'floor_blocked'))
+    for alerts in ([down], [blocks], [blocks, alert('left_team', 'r9')]):
+        (found,) = incidents(alerts, known(team()))
+        assert (found.id, found.priority) == ('left_team:r9', 'high')
+    assert incidents([down], known(team()))[0].remedies == clear
+
+
 def test_the_next_step_is_the_advice_whatever_a_skill_has_said():
     (failing,) = about_failures([FailingTask('task_0001', 'no grip; the box is wet (a; b)')])
     (found,) = Warn.about(failing.code, [failing]).alerts('r1', 5.0)

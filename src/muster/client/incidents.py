@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol, runtime_checkable
 
@@ -84,7 +84,7 @@ class Incident(msgspec.Struct, frozen=True, kw_only=True):
     is_acknowledged: bool = False
     """It has alerts, and all of them are acknowledged."""
     is_stale: bool = False
-    """Only a leader or a robot that is no longer heard has told of it, so it may have ended."""
+    """It may have ended: those who told of it are no longer heard, or newer reports lack it."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -97,6 +97,8 @@ class _Sign:
     alert: Alert | None = None
     detail: str = ''
     is_doubted: bool = False
+    is_ending: bool = False
+    """Only an alert still tells of this state, and newer reports do not."""
     known_from: Alert | None = None
 
 
@@ -178,12 +180,16 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     found |= {('stopped', one.name): '' for one in controls.vehicles if one.is_stopped}
     found |= {('paused', name): '' for name in controls.paused}
     found |= {(NEEDS_HELP, one.robot): one.reason for one in controls.help}
-    for key in _stated(alerts, {one.robot for one in members}):
-        found.setdefault(key, '')
+    ending = set(_stated(alerts, {one.robot for one in members})) - found.keys()
+    stopped = {name for cause, name in found if cause == 'stopped' and name in reasons}
+    is_released = not stopped
+    stopped = stopped or {name for cause, name in ending if cause == 'stopped'}
+    found |= dict.fromkeys(ending, '')
     vehicles = {one.name for one in controls.vehicles}
     for (cause, name), detail in sorted(found.items()):
-        yield _Sign(cause, name, 'vehicle' if name in vehicles else 'robot', detail=detail)
-    stopped = {name for cause, name in found if cause == 'stopped'}
+        is_ending = (cause, name) in ending and cause in _BUTTONS and name in reasons
+        kind = 'vehicle' if name in vehicles else 'robot'
+        yield _Sign(cause, name, kind, detail=detail, is_ending=is_ending)
     of_team = {
         'team_stopped': len(reasons) > 1 and stopped >= reasons.keys(),
         'evacuating': controls.is_evacuating,
@@ -195,16 +201,23 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
         if holds or (cause in _BUTTONS and _BUTTONS[cause][1] in operations):
             is_doubted = cause == 'team_stopped' and bool(unheard)
             detail = f'nothing is heard of {unheard}, which may still move' * is_doubted
-            yield _Sign(cause, TEAM.name, TEAM.kind, detail=detail, is_doubted=is_doubted)
+            is_ending = is_released if cause == 'team_stopped' else not holds
+            yield _Sign(cause, TEAM.name, TEAM.kind, None, detail, is_doubted, is_ending)
 
 
-def _stated(alerts: Iterable[Alert], members: Container[RobotId]) -> Iterator[tuple[str, RobotId]]:
+def _stated(
+    alerts: Iterable[Alert], members: Collection[RobotId]
+) -> Iterator[tuple[str, RobotId]]:
     """Yield the states of robots that the remedies of alerts would end. An alert outlasts its
     state by a moment, and must not become a new incident then."""
     causes = {operation: cause for cause, (_, operation) in _BUTTONS.items()}
     causes['clear_floor'] = 'silent'
-    for alert in (x for x in alerts if x.code in STANDS and x.subject in members):
-        own = (x.operation for x in alert.remedies if x.arguments.get('robot') == alert.subject)
+    for alert in (x for x in alerts if x.code in STANDS):
+        own = [x.operation for x in alert.remedies if x.arguments.get('robot') == alert.subject]
+        if alert.subject not in members:
+            if members and alert.subject_kind == 'robot' and 'clear_floor' in own:
+                yield 'left_team', alert.subject
+            continue
         yield from ((causes[one], alert.subject) for one in own if one in causes)
         if alert.code == 'robot_down' and not alert.remedies:  # Only a repair has no button.
             yield 'unfit', alert.subject
@@ -314,6 +327,8 @@ def _incident(
 
 
 def _is_stale(root: _Sign, state: TeamState) -> bool:
+    if root.is_ending:
+        return True
     if root.alert is None or root.alert.code in OF_THE_LEADER:
         return not (state.is_led or (root.alert is None and state.hears(root.subject)))
     return state.sight == 'silent'
