@@ -117,7 +117,7 @@ def test_a_retreat_that_the_files_do_not_ask_for_is_caught(tmp_path, monkeypatch
     monkeypatch.setattr(
         OwnCrossing,
         'permit',
-        lambda own, x, at, _: permit(own, replace(x, may_retreat=True), at, 4),
+        lambda own, x, at, beat_s, _: permit(own, replace(x, may_retreat=True), at, beat_s, 4),
     )
     with pytest.raises(InvariantViolationError, match='the files allow 0 m'):
         cut_off_at_work(tmp_path, 'go_to', 'east', 5, 15, lease_s=20)
