@@ -280,7 +280,9 @@ def test_robots_are_stopped_located_and_got_up_over_http(team, server):
     assert muster('locate', 'g1_3', 'nowhere').exit_code == 1
     assert muster('locate', 'g1_3', 'far').exit_code == 0
     team.run_until(lambda: own('g1_3').is_fit and own('g1_3').pose.x == pytest.approx(6, abs=0.1))
-    assert muster('evacuate', token=observer).exit_code == 0
+    assert 'observer' in muster('evacuate', token=observer).stderr
+    assert not team.client.status().is_evacuating
+    assert muster('evacuate').exit_code == 0
     assert team.client.status().is_evacuating
 
 
