@@ -31,7 +31,7 @@ from muster.client import NoTeamError, OutcomeUnknownError
 from muster.client.ros.ros_session import RosSession
 from muster.core.types import Stop, Submit, TaskSpec
 from muster.ros.base import names, qos
-from muster.ros.base.conversions import request_to_msg
+from muster.ros.base.requests import request_to_msg
 
 FULL = {'latency': 300, 'orders': 10_000, 'events': 20}
 QUICK = {'latency': 50, 'orders': 1500, 'events': 2}

@@ -20,7 +20,7 @@ from muster.core.raft.membership import Membership
 from muster.core.raft.messages import Entry, HardState, Snapshot
 from muster.core.types import Stop, Submit, TaskSpec
 from muster.ros.base import names, qos
-from muster.ros.base.conversions import request_to_msg
+from muster.ros.base.requests import request_to_msg
 from muster.runtime.storage.wal import WriteAheadLog
 
 from .served_team import ServedTeam

@@ -49,7 +49,6 @@ from muster.ros.base import names, qos
 from muster.ros.base.conversions import (
     explanation_to_msg,
     report_to_msg,
-    request_from_msg,
     response_to_msg,
     robot_view_to_msg,
     task_to_msg,
@@ -59,6 +58,7 @@ from muster.ros.base.conversions import (
 )
 from muster.ros.base.diagnostics import resource_statuses, squad_status, trust_status
 from muster.ros.base.operator_messages import refusal_to_msg
+from muster.ros.base.requests import request_from_msg
 from muster.ros.base.wait_extras import MARK
 
 ROBOTS = ('g1_1', 'g1_2')

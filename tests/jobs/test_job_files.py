@@ -98,7 +98,7 @@ def test_the_command_line_over_http(tmp_path):
 
 @pytest.mark.ros
 def test_requests_survive_ros(tmp_path):
-    from muster.ros.base.conversions import request_from_msg, request_to_msg
+    from muster.ros.base.requests import request_from_msg, request_to_msg
 
     (file := tmp_path / 'job.yaml').write_text(MISSION)
     for request in (

@@ -34,7 +34,7 @@ from tests.api.api_server import Server
 from muster.cli.main import cli
 from muster.client import RefusedError
 from muster.core.types import OpenLanesAt
-from muster.ros.base.conversions import request_from_msg, request_to_msg
+from muster.ros.base.requests import request_from_msg, request_to_msg
 from muster.testing import VirtualTeam
 
 with VirtualTeam() as team:

@@ -57,12 +57,9 @@ from muster.core.types import (
     TaskState,
 )
 from muster.ros.base.conversions import (
-    amounts_from_msg,
     explanation_from_msg,
     explanation_to_msg,
     report_to_msg,
-    request_from_msg,
-    request_to_msg,
     response_from_msg,
     response_to_msg,
     robot_view_to_msg,
@@ -71,6 +68,8 @@ from muster.ros.base.conversions import (
     time_to_msg,
     warning_to_msg,
 )
+from muster.ros.base.requests import request_from_msg, request_to_msg
+from muster.ros.base.same_names import amounts_from_msg
 from muster.ros.coordinator.request_desk import is_check
 
 examples = settings(max_examples=30, deadline=None)

@@ -13,12 +13,13 @@ from pathlib import Path
 
 import pytest
 from muster_msgs.msg import Task, WaitArray
+from std_msgs.msg import String
 from tests import forking
 
 from muster import Client
 from muster.client import RefusedError
 from muster.ros.base import names, qos
-from muster.ros.coordinator.typed_topics import TOPICS
+from muster.ros.base.state_topics import TOPICS
 
 pytestmark = [pytest.mark.ros, pytest.mark.slow]
 MISSION = """
@@ -55,7 +56,8 @@ def test_jobs_from_the_command_line(muster, wire, tmp_path):
         return [event.task_id for event in wire.events if event.kind == kind]
 
     typed, waits = {}, []
-    for topic, (kind, *_) in TOPICS.items():
+    kinds = {name: one.kind for name, one in TOPICS.items() if one.kind is not String}
+    for topic, kind in kinds.items():
         wire.node.create_subscription(kind, topic, partial(typed.__setitem__, topic), qos.STATE)
     for topic, quality in (('/r1/wait', qos.STATE), (names.TEAM_WAITS, qos.DIAGNOSTICS)):
         wire.node.create_subscription(WaitArray, topic, waits.append, quality)
@@ -87,7 +89,7 @@ def test_jobs_from_the_command_line(muster, wire, tmp_path):
     rows = list(csv.DictReader(io.StringIO(muster('tasks', '--csv'))))
     assert (rows[0]['label.order'], rows[1]['label.note']) == ('007', "'=1+1")
     assert rows[3]['label.schedule'] == 'often'
-    wire.until(lambda: typed.keys() == TOPICS.keys(), 'the typed topics')
+    wire.until(lambda: typed.keys() == kinds.keys(), 'the typed topics')
     wire.until(lambda: typed[names.TEAM_SCHEDULE_STATES].schedules, 'the typed schedule')
     (often,) = typed[names.TEAM_SCHEDULE_STATES].schedules
     assert (often.name, often.every_s, often.spec.stops[0].place) == ('often', 1.0, 'west')

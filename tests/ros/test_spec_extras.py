@@ -25,7 +25,7 @@ from muster.core.types import (
     Submit,
     TaskSpec,
 )
-from muster.ros.base.conversions import request_from_msg, request_to_msg
+from muster.ros.base.requests import request_from_msg, request_to_msg
 
 STEPS = (Step(kind='go_to', stops=(Stop(pose=Pose2D(1.5, 2.0, 0.0, 'L2')),)), Step(kind='confirm'))
 MISSION = TaskSpec(kind='mission', steps=STEPS, on_cancel=STEPS[:1], labels={'Größe': '"\0\\'})

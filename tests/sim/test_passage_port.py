@@ -15,7 +15,7 @@ from builtin_interfaces.msg import Time
 from muster_msgs.msg import TaskRequest, TaskResponse, TeamStatus
 from rclpy.serialization import deserialize_message
 
-from muster.ros.base.conversions import request_from_msg
+from muster.ros.base.requests import request_from_msg
 from muster.runtime.access.signers import UNSIGNED, Role, Signer, Verifier, write_signers
 from muster.runtime.access.signing_key import create_key
 from muster.runtime.faults.failures import Failure

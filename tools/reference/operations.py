@@ -8,6 +8,7 @@ from __future__ import annotations
 from muster.core.operations.row import Operation
 from muster.core.operations.table import OPERATIONS
 from muster.core.refusals import MEANINGS
+from muster.ros.base.requests import FORMS
 
 WRITTEN_ROUTES = {
     'submit': 'POST /tasks',
@@ -32,7 +33,7 @@ def _line(row: Operation) -> str:
         row.role.value if row.role else 'none',
         f'`{route}`' if route else '',
         f'`{row.cli.words}`' if row.cli else '',
-        f'`{row.ros.constant if row.ros else "TAGGED"}`',
+        f'`{FORMS[row.name].constant if row.name in FORMS else "TAGGED"}`',
     )
     return f'| {" | ".join(cells)} |'
 

@@ -25,7 +25,7 @@ from rclpy.node import Node
 from muster.core.site.roadmap import lane
 from muster.core.types import ConfigurationError, Pose2D, RobotId, SetLane
 from muster.ros.base import names, qos
-from muster.ros.base.conversions import request_to_msg
+from muster.ros.base.requests import request_to_msg
 from muster.runtime.access.signers import UNSIGNED
 from muster.runtime.faults.failures import Failure, renewed_duration
 from muster_sim.requests import Obstruct

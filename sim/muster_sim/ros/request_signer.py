@@ -15,7 +15,7 @@ from rclpy.serialization import serialize_message
 
 from muster.core.types import ConfigurationError, Request, RequestId
 from muster.ros.base import names, qos
-from muster.ros.base.conversions import request_to_msg
+from muster.ros.base.requests import request_to_msg
 from muster.ros.base.stamps import seconds
 from muster.runtime.access.signing_key import SigningKey, own_key, request_content
 

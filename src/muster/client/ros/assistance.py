@@ -19,7 +19,7 @@ from muster.client.ros.team_link import FIND_S, Job, TeamLink, until
 from muster.client.transport import CameraPicture, DriveCommand, DriveState
 from muster.core.ledger.help_requests import no_request_for_help
 from muster.core.types import RobotId
-from muster.ros.base.conversions import text_to_msg
+from muster.ros.base.same_names import text_to_msg
 from muster.runtime.access.signers import UNSIGNED
 from muster.runtime.access.signing_key import operation_content, own_key
 

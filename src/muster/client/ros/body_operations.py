@@ -21,7 +21,7 @@ from muster.client.ros.team_link import FIND_S, Job, until
 from muster.core.stops.requests import team_in
 from muster.core.types import RobotId, Stop
 from muster.ros.base import names
-from muster.ros.base.conversions import text_to_msg
+from muster.ros.base.same_names import text_to_msg
 from muster.runtime.access.signing_key import operation_content, own_key
 
 ANSWER_S = 10.0

@@ -32,32 +32,19 @@ from muster.client.ros.told_tasks import ToldTasks
 from muster.client.ros.two_teams import TwoTeams
 from muster.client.squads import squads_in
 from muster.client.team_state import TeamState
-from muster.core.coordinator.base.views import Controls
-from muster.core.types import UNREADABLE, GroupId, Response, RobotId, SavedJob, ScheduleStatus
+from muster.core.types import UNREADABLE, GroupId, Response, RobotId
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import response_from_msg, time_to_msg, warning_to_msg
 from muster.ros.base.operator_messages import refusal_from_msg
 from muster.ros.base.remedy_lists import RemedyList
+from muster.ros.base.state_topics import ToldControls, ToldSchedules, subscribe
 from muster.ros.base.steady_timer import steady_timer
 
 CHECK_S = 0.5
 """[s] between checks of the alerts that depend on time."""
 BESIDE_S = 3.0
 """[s] within which the statuses of two teams show that both run."""
-
-
-class _Schedules(msgspec.Struct):
-    term: int
-    log_index: int
-    schedules: tuple[ScheduleStatus, ...]
-    jobs: tuple[SavedJob, ...] = ()
-
-
-class _Controls(msgspec.Struct):
-    term: int
-    log_index: int
-    controls: Controls
 
 
 class TeamObserver(TeamState):
@@ -96,8 +83,6 @@ class TeamObserver(TeamState):
         self._hears_events = False
         topics: tuple[tuple[type, str, Callable[[Any], None], QoSProfile], ...] = (
             (ros.TeamStatus, names.TEAM_STATUS, self._hear_team, qos.STATE),
-            (String, names.TEAM_SCHEDULES, self._hear_schedules, qos.STATE),
-            (String, names.TEAM_CONTROLS, self._hear_controls, qos.STATE),
             (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.EVENTS),
             (String, names.TEAM_REMEDIES, self._hear_remedies, qos.EVENTS),
             (ros.TaskResponse, names.TASK_RESPONSES, self._hear_response, qos.REQUESTS),
@@ -105,6 +90,10 @@ class TeamObserver(TeamState):
         )
         for kind, topic, callback, quality in topics:
             node.create_subscription(kind, names.of_team(node, topic), callback, quality)
+        subscribe(
+            node, ToldSchedules, lambda x: self.hear_schedules(x.schedules, x.jobs, x.position)
+        )
+        subscribe(node, ToldControls, lambda x: self.hear_controls(x.controls, x.position))
         if not is_lean:
             self._listen_to_events()
         self.follow_tasks(True)
@@ -168,16 +157,6 @@ class TeamObserver(TeamState):
             self._hears_events = True
             topic = names.of_team(self._node, names.TEAM_EVENTS)
             self._node.create_subscription(ros.Event, topic, self._hear_event, self._events_qos)
-
-    def _hear_schedules(self, message: String) -> None:
-        with contextlib.suppress(*UNREADABLE):
-            told = msgspec.json.decode(message.data, type=_Schedules)
-            self.hear_schedules(told.schedules, told.jobs, (told.term, told.log_index))
-
-    def _hear_controls(self, message: String) -> None:
-        with contextlib.suppress(*UNREADABLE):
-            told = msgspec.json.decode(message.data, type=_Controls)
-            self.hear_controls(told.controls, (told.term, told.log_index))
 
     def hear_responses(self, listener: Callable[[Response, RobotId], None]) -> None:
         """Have every answer to a request, whoever asked, handed on with the robot that

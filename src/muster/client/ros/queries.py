@@ -20,7 +20,8 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.services.rollout.status import Models
 from muster.core.types import RobotId, SavedJob, ScheduleStatus, TaskId
-from muster.ros.base.conversions import explanation_from_msg, text_to_msg
+from muster.ros.base.conversions import explanation_from_msg
+from muster.ros.base.same_names import text_to_msg
 
 BRAKE_S = 2.0
 """[s] after which a robot that has not answered a stop is reported as silent."""

@@ -24,41 +24,16 @@ from muster.core.coordinator.base.views import (
 from muster.core.ledger.task import Task
 from muster.core.types import Pause, Pose2D, TaskState
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
-from muster.ros.base.conversions import amounts_from_msg, spec_from_msg
-from muster.ros.base.spec_extras import Extras, split_extras
+from muster.ros.base.conversions import spec_from_msg
+from muster.ros.base.same_names import from_msg
+from muster.ros.base.spec_extras import readable_extras
 from muster.ros.base.wait_extras import MARK, unpack_waits
 
 
 def team_of(message: ros.TeamStatus) -> TeamView:
-    robots = tuple(
-        RobotSummary(
-            robot=robot.robot,
-            squad=robot.squad,
-            is_alive=robot.is_alive,
-            is_fit=robot.is_fit,
-            unfit_reason=robot.unfit_reason,
-            battery=robot.battery,
-            silent_s=robot.silent_s,
-            task_id=robot.task_id,
-            queued=robot.queued,
-            is_sent_home=robot.is_sent_home,
-        )
-        for robot in message.robots
-    )
-    return TeamView(
-        team=message.team,
-        leader=message.leader,
-        term=message.term,
-        commit_index=message.commit_index,
-        has_quorum=message.has_quorum,
-        robots=robots,
-        tasks_pending=message.tasks_pending,
-        tasks_awarded=message.tasks_awarded,
-        tasks_executing=message.tasks_executing,
-        tasks_done=message.tasks_done,
-        tasks_failed=message.tasks_failed,
-        tasks_cancelled=message.tasks_cancelled,
-        pause=Pause(min(message.pause, Pause.HOLDING)),
+    robots = tuple(from_msg(RobotSummary, robot) for robot in message.robots)
+    return from_msg(
+        TeamView, message, robots=robots, pause=Pause(min(message.pause, Pause.HOLDING))
     )
 
 
@@ -69,86 +44,22 @@ def on_level(view: RobotView, level: str) -> RobotView:
 
 def robot_of(message: ros.RobotStatus) -> RobotView:
     waits = unpack_waits(one.kind for one in message.talk)
-    return RobotView(
-        robot=message.robot,
-        squad=message.squad,
-        incarnation=message.incarnation,
-        is_fit=message.is_fit,
-        unfit_reason=message.unfit_reason,
+    return from_msg(
+        RobotView,
+        message,
         pose=Pose2D(message.x, message.y, message.yaw),
-        battery=message.battery,
-        capabilities=tuple(message.capabilities),
-        quantities=amounts_from_msg(message.quantities),
-        lost_capabilities=tuple(message.lost_capabilities),
-        limits=amounts_from_msg(message.limits),
-        speed_factor=message.speed_factor,
-        task_id=message.task_id,
-        attempt=message.attempt,
-        activity=message.activity,
-        progress=message.progress,
-        schedule=tuple(message.schedule),
         raft_role=Role(message.raft_role),
-        term=message.term,
-        leader=message.leader,
-        commit_index=message.commit_index,
-        applied_index=message.applied_index,
-        lease_remaining_s=message.lease_remaining_s,
         groups=tuple(group_of(group) for group in message.groups),
-        talk=tuple(
-            TalkView(
-                kind=one.kind,
-                sent=one.sent,
-                sent_bytes=one.sent_bytes,
-                received=one.received,
-                received_bytes=one.received_bytes,
-            )
-            for one in message.talk
-            if not one.kind.startswith(MARK)
-        ),
+        talk=tuple(from_msg(TalkView, x) for x in message.talk if not x.kind.startswith(MARK)),
         wait=waits[0] if waits else None,
-        envelopes_sent=message.envelopes_sent,
-        envelopes_received=message.envelopes_received,
-        envelopes_dropped=message.envelopes_dropped,
-        bytes_sent=message.bytes_sent,
-        bytes_received=message.bytes_received,
     )
 
 
 def group_of(message: ros.GroupStatus) -> GroupView:
-    disk = DiskView(
-        size_bytes=message.disk_bytes,
-        segments=message.disk_segments,
-        sync_p50_s=message.sync_p50_s,
-        sync_p99_s=message.sync_p99_s,
-        recent_sync_p99_s=message.recent_sync_p99_s,
+    disk = from_msg(
+        DiskView, message, size_bytes=message.disk_bytes, segments=message.disk_segments
     )
-    return GroupView(
-        group=message.group,
-        role=Role(message.role),
-        term=message.term,
-        leader=message.leader,
-        is_starting=message.is_starting,
-        is_handing_over=message.is_handing_over,
-        is_forgetful=message.is_forgetful,
-        left_because=message.left_because,
-        commit_index=message.commit_index,
-        applied_index=message.applied_index,
-        last_index=message.last_index,
-        durable_index=message.durable_index,
-        snapshot_index=message.snapshot_index,
-        log_entries=message.log_entries,
-        log_bytes=message.log_bytes,
-        elections_stood=message.elections_stood,
-        terms_led=message.terms_led,
-        snapshots_taken=message.snapshots_taken,
-        snapshots_installed=message.snapshots_installed,
-        commit_p50_s=message.commit_p50_s,
-        commit_p99_s=message.commit_p99_s,
-        write_p50_s=message.write_p50_s,
-        write_p99_s=message.write_p99_s,
-        write_pending_s=message.write_pending_s,
-        disk=disk,
-    )
+    return from_msg(GroupView, message, role=Role(message.role), disk=disk)
 
 
 def tasks_of(message: ros.TaskArray) -> tuple[Task, ...]:
@@ -190,29 +101,13 @@ def seconds(stamp: Any) -> float:
 
 
 def _task_of(message: ros.Task) -> Task:
-    try:
-        extras = split_extras(message.spec.parameters)[1]
-    except ValueError:
-        extras = Extras()
-    return Task(
-        id=message.id,
-        request_id=message.request_id,
+    extras = readable_extras(message.spec.parameters)[1]
+    return from_msg(
+        Task,
+        message,
         spec=spec_from_msg(message.spec),
         amended=spec_from_msg(message.amended[0]) if message.amended else None,
         state=TaskState(message.state),
-        attempt=message.attempt,
-        robot=message.robot,
-        crew=tuple(message.crew),
-        backup=message.backup,
-        trouble=message.trouble,
-        award_reason=message.award_reason,
-        award_cost=message.award_cost,
-        failures=message.failures,
-        detail=message.detail,
-        submitted_at=message.submitted_at_s,
-        awarded_at=message.awarded_at_s,
-        started_at=message.started_at_s,
-        ended_at=message.ended_at_s,
         progress=extras.progress,
         is_interrupted=extras.is_interrupted,
     )

@@ -22,9 +22,9 @@ from muster.core import refusals
 from muster.core.operations.table import operation_of
 from muster.core.types import ConfigurationError, Request, RequestId, Response
 from muster.ros.base import qos
-from muster.ros.base.conversions import request_to_msg
 from muster.ros.base.names import SIGNED_REQUESTS, TASK_REQUESTS, TASK_RESPONSES, of_team
 from muster.ros.base.nodes import shares_node
+from muster.ros.base.requests import request_to_msg
 from muster.runtime.access.signing_key import own_key, request_content
 
 

@@ -12,7 +12,7 @@ The status is 409 while the robot may not be driven, also for a moment after `ta
 from __future__ import annotations
 
 from muster.core import types
-from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
+from muster.core.operations.row import Cli, Http, Operation, Role, Team
 
 _ROUTE = Http(
     'POST',
@@ -46,7 +46,6 @@ def _answer(action: types.HelpAction, said: str, text: str, words: str = '') -> 
         fixed={'action': action},
         check=_may_resume if action in ('retry', 'skip') else None,
         command='AnswerHelp',
-        ros=Ros('ANSWER_HELP', robot='robot', action='spec.kind', help_id='task_id'),
         http=_ROUTE,
         cli=Cli(f'assist {words or action}', said, text, options=_OPTIONS),
     )
@@ -58,7 +57,6 @@ ROWS = (
         types.AcknowledgeAlert,
         Role.OPERATOR,
         command='AcknowledgeAlert',
-        ros=Ros('ACKNOWLEDGE', robot='robot', code='task_id'),
         http=Http(
             'POST',
             '/robots/{robot}/alerts/{code}/acknowledge',

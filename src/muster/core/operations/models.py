@@ -8,7 +8,7 @@ from __future__ import annotations
 from muster.core import types
 from muster.core.ledger.features import Feature
 from muster.core.model_versions import RolloutAction
-from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
+from muster.core.operations.row import Cli, Http, Operation, Role, Team
 from muster.core.services.rollout.types.plans import plan_flaws
 from muster.core.text import no_such_robot
 
@@ -26,7 +26,6 @@ def _rollout(name: str, action: RolloutAction, said: str, text: str) -> Operatio
         Role.OPERATOR,
         fixed={'action': action},
         command='SteerRollout',
-        ros=Ros('ROLLOUT', ladder='task_id', action='spec.kind'),
         http=Http('POST', f'/rollouts/{{ladder}}/{action}', text),
         cli=Cli(f'model {action}', said, f'{text}\n\nLADDER is the name in its ladder file.'),
         needs_operators=True,
@@ -41,7 +40,6 @@ def _learning(action: types.LearningAction, said: str, text: str) -> Operation:
         fixed={'action': action},
         feature=Feature.LEARNING,
         command='SteerLearning',
-        ros=Ros('LEARNING', action='task_id'),
         http=Http('POST', f'/learning/{action}', text),
         cli=Cli(f'learning {action}', said, text),
     )
@@ -73,7 +71,6 @@ ROWS = (
         Role.ADMIN,
         check=_can_start,
         command='StartRollout',
-        ros=Ros('ROLLOUT', plan='spec.parameters'),
         cli=Cli('model rollout'),
         needs_operators=True,
     ),

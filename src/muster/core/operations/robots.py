@@ -9,7 +9,7 @@ from functools import partial
 from typing import Protocol
 
 from muster.core import types
-from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
+from muster.core.operations.row import Cli, Http, Operation, Role, Team
 from muster.core.text import no_such_robot
 
 
@@ -106,7 +106,6 @@ ROWS = (
         'send_home',
         fixed={'is_home': True},
         check=_is_member,
-        ros=Ros('SEND_HOME', robot='robot'),
         cli=Cli(
             'home',
             '{robot}: it finishes its task, goes home, and stays there',
@@ -120,7 +119,6 @@ ROWS = (
     _home(
         'call_back',
         fixed={'is_home': False},
-        ros=Ros('CALL_BACK', robot='robot'),
         cli=Cli(
             'home --release',
             '{robot} works again',
@@ -133,7 +131,6 @@ ROWS = (
         fixed={'is_paused': True},
         check=_can_pause,
         is_stop=True,
-        ros=Ros('PAUSE_ROBOT', robot='robot'),
         cli=Cli(
             'robot pause',
             'the robot is paused; `muster resume --robot` ends that',
@@ -143,7 +140,6 @@ ROWS = (
     _pause(
         'resume_robot',
         fixed={'is_paused': False},
-        ros=Ros('RESUME_ROBOT', robot='robot'),
         cli=Cli('robot resume', 'the robot goes on', 'Let a paused ROBOT go on.'),
     ),
     _order(
@@ -207,7 +203,6 @@ ROWS = (
         Role.ADMIN,
         check=_can_leave,
         command='DismissRobot',
-        ros=Ros('LEAVE', robot='robot'),
         http=Http(
             'POST', '/robots/{robot}/leave', 'Have a robot leave the team.', 'dismiss_robot'
         ),
@@ -228,14 +223,12 @@ ROWS = (
         'pin',
         fixed={'is_pinned': True},
         check=_can_pin,
-        ros=Ros('PIN', name='robot', squad='squad'),
         cli=Cli('squads pin'),
     ),
     _pin(
         'unpin',
         fixed={'is_pinned': False, 'squad': ''},
         check=_has_squads,
-        ros=Ros('UNPIN', name='robot', squad='squad'),
         cli=Cli(
             'squads unpin',
             '{name} is unpinned',

@@ -69,14 +69,6 @@ class Team(Protocol):
         """Return an open task that no squad could do if the robot moved to that squad."""
 
 
-class Ros:
-    """A constant of muster_msgs/TaskRequest, and the message field for each request field."""
-
-    def __init__(self, constant: str, /, **fields: str) -> None:
-        self.constant = constant
-        self.fields = fields
-
-
 @dataclass(frozen=True)
 class Http:
     """A route below /api/v1. Rows that differ in a field of its body share one."""
@@ -121,8 +113,6 @@ class Operation:
     """Returns why the leader refuses. The ledger's rule checks what another entry may change."""
     command: str = ''
     """A class of `muster.core.ledger.commands` with the same fields; by default `ApplyRequest`."""
-    ros: Ros | None = None
-    """By default the request travels as tagged JSON."""
     http: Http | None = None
     """None if `muster.api.routes` has a route written for it, or only batches carry it."""
     cli: Cli | None = None

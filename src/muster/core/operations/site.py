@@ -8,7 +8,7 @@ from __future__ import annotations
 from functools import partial
 
 from muster.core import types
-from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
+from muster.core.operations.row import Cli, Http, Operation, Role, Team
 from muster.core.site.rules import lane
 
 
@@ -43,7 +43,6 @@ ROWS = (
     _lane(
         'close_lane',
         fixed={'is_closed': True},
-        ros=Ros('CLOSE_LANE', a='lane_from', b='lane_to'),
         cli=Cli(
             'lane close',
             'lane between {a} and {b} closed',
@@ -55,7 +54,6 @@ ROWS = (
     _lane(
         'open_lane',
         fixed={'is_closed': False},
-        ros=Ros('OPEN_LANE', a='lane_from', b='lane_to'),
         cli=Cli(
             'lane open', 'lane between {a} and {b} open', 'Open the lane between A and B again.'
         ),
@@ -65,7 +63,6 @@ ROWS = (
         types.ClearFloor,
         Role.OPERATOR,
         command='ClearFloor',
-        ros=Ros('CLEAR_FLOOR', robot='robot'),
         http=Http(
             'POST',
             '/robots/{robot}/clear-floor',
@@ -85,7 +82,6 @@ ROWS = (
         types.ApplySite,
         Role.OPERATOR,
         command='SetSite',
-        ros=Ros('APPLY_SITE'),
         cli=Cli('site apply'),
         is_forwarded=False,
     ),

@@ -8,7 +8,7 @@ from __future__ import annotations
 from functools import partial
 
 from muster.core import types
-from muster.core.operations.row import Cli, Http, Operation, Role, Ros
+from muster.core.operations.row import Cli, Http, Operation, Role
 from muster.core.operations.stations import VALUES_OPTION, values_flaw
 
 _row = partial(Operation, role=Role.DISPATCHER)
@@ -16,21 +16,19 @@ _work = partial(_row, check=lambda request, team: team.check_work(request))
 _interrupt = partial(_row, request=types.Interrupt, command='InterruptTask')
 
 ROWS = (
-    _work('submit', types.Submit, command='SubmitTask', ros=Ros('SUBMIT'), cli=Cli('submit')),
-    _work('check', types.Check, ros=Ros('CHECK', submit_id='task_id'), is_forwarded=False),
-    _work('replace_task', types.Amend, command='AmendTask', ros=Ros('AMEND', task_id='task_id')),
+    _work('submit', types.Submit, command='SubmitTask', cli=Cli('submit')),
+    _work('check', types.Check, is_forwarded=False),
+    _work('replace_task', types.Amend, command='AmendTask'),
     _work(
         'amend',
         types.Patch,
         command='AmendTask',
-        ros=Ros('AMEND', task_id='task_id'),
         cli=Cli('amend'),
     ),
     _row(
         'cancel',
         types.Cancel,
         command='CancelTask',
-        ros=Ros('CANCEL', task_id='task_id'),
         http=Http(
             'POST',
             '/tasks/{task_id}/cancel',
@@ -43,7 +41,6 @@ ROWS = (
         'take_back',
         types.TakeBack,
         command='TakeBackTask',
-        ros=Ros('TAKE_BACK', task_id='task_id'),
         http=Http(
             'POST',
             '/tasks/{task_id}/take-back',
@@ -82,7 +79,6 @@ ROWS = (
         types.Confirm,
         check=lambda request, team: values_flaw(request.values),
         command='ConfirmTask',
-        ros=Ros('CONFIRM', task_id='task_id'),
         http=Http(
             'POST',
             '/tasks/{task_id}/confirm',
@@ -106,7 +102,6 @@ ROWS = (
     _interrupt(
         'interrupt',
         fixed={'is_interrupted': True},
-        ros=Ros('INTERRUPT', task_id='task_id'),
         http=Http(
             'POST',
             '/tasks/{task_id}/interrupt',
@@ -126,7 +121,6 @@ ROWS = (
     _interrupt(
         'resume_task',
         fixed={'is_interrupted': False},
-        ros=Ros('RESUME_TASK', task_id='task_id'),
         http=Http('POST', '/tasks/{task_id}/resume', 'Let an interrupted task go on.'),
         cli=Cli(
             'interrupt --resume', '{task} resumed', 'Resume an interrupted task.', 'task resume'
@@ -136,14 +130,12 @@ ROWS = (
         'set_schedule',
         types.SetSchedule,
         command='SetSchedule',
-        ros=Ros('SET_SCHEDULE'),
         cli=Cli('schedule add', 'the schedule is set'),
     ),
     _row(
         'remove_schedule',
         types.RemoveSchedule,
         command='RemoveSchedule',
-        ros=Ros('REMOVE_SCHEDULE', name='task_id'),
         http=Http(
             'DELETE', '/schedules/{name}', 'End a schedule; the tasks that it has made stay.'
         ),

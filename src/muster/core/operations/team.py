@@ -8,7 +8,7 @@ from __future__ import annotations
 from functools import partial
 
 from muster.core import types
-from muster.core.operations.row import Cli, Http, Operation, Role, Ros
+from muster.core.operations.row import Cli, Http, Operation, Role
 
 _pause = partial(
     Operation,
@@ -24,19 +24,16 @@ ROWS = (
     _pause(
         'pause',
         fixed={'pause': types.Pause.FINISHING},
-        ros=Ros('PAUSE'),
         cli=Cli('pause', _PAUSED.format('robots finish their current tasks')),
     ),
     _pause(
         'resume',
         fixed={'pause': types.Pause.NONE},
-        ros=Ros('RESUME'),
         cli=Cli('resume', 'the team has resumed work'),
     ),
     _pause(
         'hold',
         fixed={'pause': types.Pause.HOLDING},
-        ros=Ros('HOLD'),
         cli=Cli('pause --hold', _PAUSED.format('robots stop, and stand still')),
     ),
     Operation(
@@ -59,7 +56,6 @@ ROWS = (
         role=None,
         fixed={'is_evacuating': True},
         is_stop=True,
-        ros=Ros('EVACUATE'),
         http=Http(
             'POST',
             '/evacuation',
@@ -79,7 +75,6 @@ ROWS = (
         'end_evacuation',
         role=Role.OPERATOR,
         fixed={'is_evacuating': False},
-        ros=Ros('END_EVACUATION'),
         http=Http('DELETE', '/evacuation', 'Let work resume.'),
         cli=Cli(
             'evacuate --end',
@@ -92,7 +87,6 @@ ROWS = (
         types.SetTime,
         Role.ADMIN,
         command='SetTime',
-        ros=Ros('SET_TIME', to='task_id'),
         http=Http('PUT', '/time', 'Correct team time.', body='TimeModel'),
         cli=Cli('clock set'),
     ),
@@ -101,7 +95,6 @@ ROWS = (
         types.NoteDelivery,
         Role.DISPATCHER,
         command='NoteDelivery',
-        ros=Ros('NOTE_DELIVERY', delivery='task_id'),
         is_forwarded=False,
     ),
     Operation(

@@ -14,8 +14,9 @@ from muster.client.jobs.alerts import IncidentWatch
 from muster.client.ros.team_link import TeamLink
 from muster.core.catalogue.incidents import PRIORITIES
 from muster.ros.base import qos
-from muster.ros.base.conversions import text_to_msg, time_to_msg
+from muster.ros.base.conversions import time_to_msg
 from muster.ros.base.names import TEAM_INCIDENTS, of_team
+from muster.ros.base.same_names import text_to_msg
 
 _TEXTS = ('id', 'cause', 'subject', 'subject_kind', 'title', 'detail', 'place', 'next_step')
 

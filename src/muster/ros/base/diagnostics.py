@@ -42,7 +42,8 @@ from muster.core.membership.accrual import LinkView
 from muster.core.site.roadmap import Lane
 from muster.core.trust.keyring import Refusal
 from muster.core.types import UNREADABLE, Blocker, RobotId
-from muster.ros.base.conversions import group_view_to_msg, text_to_msg
+from muster.ros.base.conversions import group_view_to_msg
+from muster.ros.base.same_names import text_to_msg
 from muster.runtime.storage.log_writer import LogWriter
 
 CONGESTED = 2.0

@@ -16,15 +16,15 @@ step as a goal, with its index as `first_step`.
 from __future__ import annotations
 
 import json
+from typing import Any
 
 import msgspec
+from muster_msgs import msg as ros
 
-from muster.core.types import UNREADABLE, Progress, RobotId, Step, TaskSpec
+from muster.core.patches import NO_FIELDS
+from muster.core.types import UNREADABLE, Progress, TaskSpec
 
 KEY = '_muster'
-TIMES_MARK = 'times:'
-"""Precedes a request's stated times in its field `squad`, which earlier releases ignore in
-requests about tasks. They would refuse a new member of `Extras`."""
 
 
 class Recurrence(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
@@ -48,15 +48,8 @@ class Selection(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_
 
 
 class Extras(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
-    """The value of the key: fields of `TaskSpec`, of `Task`, and a schedule's times."""
+    """The value of the key, apart from the fields of `TaskSpec` that the message lacks."""
 
-    robot: RobotId = ''
-    labels: dict[str, str] = {}
-    is_interruptible: bool = False
-    steps: tuple[Step, ...] = ()
-    on_cancel: tuple[Step, ...] = ()
-    on_failure: tuple[Step, ...] = ()
-    first_step: int = 0
     progress: Progress | None = None
     is_interrupted: bool = False
     schedule: Recurrence | None = None
@@ -65,32 +58,40 @@ class Extras(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fie
     """`StartTask.repeat`, only in a goal for the robot's own skill server."""
     parameters: str | None = None
     """The skill's parameters as they were written, where they cannot share the object."""
-    once: bool = False
-    keeps_load: bool = False
     groups: dict[int, str] = {}
     """`Stop.group` by the index of the stop."""
 
 
-_NONE = Extras()
+_CARRIED = [
+    (one.name, one.type, getattr(NO_FIELDS, one.name))
+    for one in msgspec.structs.fields(TaskSpec)
+    if one.name not in ros.TaskSpec.get_fields_and_field_types()
+]
+_Whole: Any = msgspec.defstruct('Extras', _CARRIED, bases=(Extras,))
+_NONE: Extras = _Whole()
 _MEMBERS = msgspec.json.Decoder(dict[str, msgspec.Raw])
-_EXTRAS = msgspec.json.Decoder(Extras)
+_EXTRAS: msgspec.json.Decoder[Extras] = msgspec.json.Decoder(_Whole)
+
+
+def carried_fields(holder: TaskSpec | Extras) -> dict[str, Any]:
+    """The fields of `TaskSpec` that the message lacks, from a task or from `split_extras`."""
+    return {name: getattr(holder, name) for name, _, _ in _CARRIED}
 
 
 def extras_of(spec: TaskSpec, more: Extras | None = None) -> Extras:
     """Those of a specification, on top of `more`."""
-    return msgspec.structs.replace(
-        more or _NONE,
-        robot=spec.robot,
-        labels=spec.labels,
-        is_interruptible=spec.is_interruptible,
-        steps=spec.steps,
-        on_cancel=spec.on_cancel,
-        on_failure=spec.on_failure,
-        first_step=spec.first_step,
-        once=spec.once,
-        keeps_load=spec.keeps_load,
-        groups={index: stop.group for index, stop in enumerate(spec.stops) if stop.group},
-    )
+    groups = {index: stop.group for index, stop in enumerate(spec.stops) if stop.group}
+    others = {} if more is None else msgspec.structs.asdict(more)
+    whole: Extras = _Whole(**others | carried_fields(spec) | {'groups': groups})
+    return whole
+
+
+def readable_extras(text: str) -> tuple[str, Extras]:
+    """As `split_extras`, but a wrong value of the key stays among the parameters."""
+    try:
+        return split_extras(text)
+    except ValueError:
+        return text, _NONE
 
 
 def with_extras(parameters: str, extras: Extras) -> str:

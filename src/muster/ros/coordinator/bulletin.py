@@ -22,14 +22,13 @@ from rclpy.lifecycle import LifecycleNode
 from rclpy.publisher import Publisher
 from std_msgs.msg import Header, String
 
-from muster.core.coordinator.base.views import Board, Controls, DiskView
+from muster.core.coordinator.base.views import Board, DiskView
 from muster.core.coordinator.radio.own_crossing import motion_bounds
-from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.coordinator.status.outlook import Outlook, TaskWaits
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
-from muster.core.types import GroupId, Instant, SavedJob, ScheduleStatus
+from muster.core.types import GroupId, Instant
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import (
     robot_view_to_msg,
@@ -112,9 +111,6 @@ class Bulletin:
         self._outlook_due = -math.inf
         self._level = ''
         self._bounds: dict[str, MotionBound] = {}
-        self._schedules: tuple[int, tuple[ScheduleStatus, ...], tuple[SavedJob, ...]] | None = None
-        self._loads: tuple[int, tuple[LoadRecord, ...]] | None = None
-        self._controls: tuple[int, Controls] | None = None
         self._status_due = -math.inf
         self._diagnostics_due = -math.inf
         self._team_due = -math.inf
@@ -228,18 +224,9 @@ class Bulletin:
     def _show(self, board: Board, now: Instant) -> None:
         status, whole_list, changes = names.board_topics(board.group)
         stamp = time_to_msg(now.node)
-        if not board.group and (board.view.term, board.controls) != self._controls:
-            self._controls = board.view.term, board.controls
-            self._tell_json(names.TEAM_CONTROLS, board, controls=board.controls)
         if not board.group:
-            self._show_loads(board)
             self._typed.show_team(board, stamp)
         self._tell(status, team_view_to_msg(board.view, stamp))
-        if not board.group and (board.view.term, board.schedules, board.jobs) != self._schedules:
-            self._schedules = board.view.term, board.schedules, board.jobs
-            self._tell_json(
-                names.TEAM_SCHEDULES, board, schedules=board.schedules, jobs=board.jobs
-            )
         if whole_list in self._drafts:
             return
         news = self._news[board.group].take(board.tasks, board.view.term, now.steady)
@@ -264,16 +251,6 @@ class Bulletin:
                 left.popleft() if is_long else None,
             )
             self._write_on()
-
-    def _show_loads(self, board: Board) -> None:
-        loads = board.view.term, board.loads
-        if loads != self._loads:
-            self._loads = loads
-            self._tell_json(names.TEAM_LOADS, board, loads=loads[1])
-
-    def _tell_json(self, topic: str, board: Board, **content: object) -> None:
-        told = {'term': board.view.term, 'log_index': board.log_index, **content}
-        self._tell(topic, String(data=msgspec.json.encode(told).decode()))
 
     def _write_on(self) -> None:
         for key, draft in list(self._drafts.items()):

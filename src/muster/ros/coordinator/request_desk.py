@@ -24,9 +24,10 @@ from muster.core.coordinator.base.effects import Reply, Warn
 from muster.core.operations.table import operation_of
 from muster.core.types import Request, Response, RobotId
 from muster.ros.base import names, qos
-from muster.ros.base.conversions import request_from_msg, response_to_msg
+from muster.ros.base.conversions import response_to_msg
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.operator_messages import refusal_to_msg
+from muster.ros.base.requests import request_from_msg
 from muster.ros.base.steady import steady_now
 from muster.runtime.access.signers import UNSIGNED, Verifier
 

@@ -1,14 +1,14 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Publishes the leader's loads, stations, controls, schedules and waits as typed messages.
+"""Publishes the leader's `state_topics`, and the typed messages of waits.
 
-Such messages take much longer to build than their JSON, so that is done only for a subscriber.
+Typed messages take much longer to build than JSON, so that is done only for a subscriber.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from builtin_interfaces.msg import Time
@@ -16,36 +16,14 @@ from muster_msgs import msg as ros
 from rclpy.node import Node
 from rclpy.publisher import Publisher
 from rclpy.qos import QoSProfile
+from std_msgs.msg import String
 
 from muster.core.coordinator.base.views import Board, RobotView
 from muster.core.types import TaskId
 from muster.core.waits import Wait
-from muster.ros.base import names, operator_messages, qos
+from muster.ros.base import names, qos
 from muster.ros.base.operator_messages import wait_to_msg
-
-TOPICS: dict[str, tuple[type, Callable[[Board], tuple[Any, ...]], Callable[..., Any]]] = {
-    names.TEAM_LOAD_STATES: (
-        ros.LoadArray,
-        lambda board: (board.loads,),
-        operator_messages.loads_to_msg,
-    ),
-    names.TEAM_STATION_STATES: (
-        ros.StationArray,
-        lambda board: (board.controls.stations,),
-        operator_messages.stations_to_msg,
-    ),
-    names.TEAM_CONTROL_STATE: (
-        ros.Controls,
-        lambda board: (board.controls,),
-        operator_messages.controls_to_msg,
-    ),
-    names.TEAM_SCHEDULE_STATES: (
-        ros.ScheduleArray,
-        lambda board: (board.schedules, board.jobs),
-        operator_messages.schedules_to_msg,
-    ),
-}
-"""Of each topic: its type, the part of the board that it shows, and what makes the message."""
+from muster.ros.base.state_topics import TOPICS
 
 
 class TypedTopics:
@@ -63,23 +41,21 @@ class TypedTopics:
 
     def show_team(self, board: Board, stamp: Time) -> None:
         """Publish what has changed. Call it on each change, and about once a second."""
-        for topic, (kind, part_of, convert) in TOPICS.items():
-            publisher, part = self._publisher(kind, topic), part_of(board)
-            if self._shown.get(topic) == (board.view.term, part):
+        for name, topic in TOPICS.items():
+            publisher = self._publisher(topic.kind, name)
+            state = board.view.term, topic.parts_of(board)
+            if self._shown.get(name) == state:
                 continue
-            if not publisher.get_subscription_count():
-                self._withdraw(topic)
-                continue
-            message = convert(*part)
-            message.stamp, message.leader = stamp, board.view.leader
-            message.term, message.log_index = board.view.term, board.log_index
-            if qos.try_publish(publisher, message):
-                self._shown[topic] = board.view.term, part
+            if topic.kind is not String and not publisher.get_subscription_count():
+                self._withdraw(name)
+            elif qos.try_publish(publisher, topic.message(board, stamp)):
+                self._shown[name] = state
 
     def resign(self) -> None:
-        """Withdraw what a former leader has latched."""
-        for topic in TOPICS:
-            self._withdraw(topic)
+        """Withdraw a former leader's typed messages. Readers of the JSON compare positions."""
+        for name, topic in TOPICS.items():
+            if topic.kind is not String:
+                self._withdraw(name)
 
     def show_own_wait(self, view: RobotView, stamp: Time) -> None:
         """Publish what the robot waits for, if that has changed."""

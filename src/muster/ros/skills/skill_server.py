@@ -25,7 +25,7 @@ from muster.execution.executor import NotHereError, refusal
 from muster.execution.skills import SkillStep
 from muster.ros.base import names
 from muster.ros.base.fuse import Fuse
-from muster.ros.base.spec_extras import split_extras
+from muster.ros.base.spec_extras import carried_fields, split_extras
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 
@@ -96,7 +96,7 @@ class SkillServer:
             extras = split_extras(goal.spec.parameters)[1]
         except ValueError:
             return GoalResponse.REJECT
-        token = goal.task_id, goal.attempt, extras.first_step, extras.repeat
+        token = goal.task_id, goal.attempt, carried_fields(extras)['first_step'], extras.repeat
         if not self._controller.admit(*token):
             return GoalResponse.REJECT
         self._is_taken = True
