@@ -18,6 +18,7 @@ import sys
 import tracemalloc
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -200,6 +201,16 @@ def test_a_restart_adds_no_waiting_and_misses_no_deadline_by_a_wrong_clock(tmp_p
 def orders_in(folder, *orders):
     (folder / 'orders.jsonl').write_text('\n'.join(map(json.dumps, orders)))
     return read_campaign(written(folder, workload={'orders': 'orders.jsonl'}, robots=2))
+
+
+def test_orders_keep_their_settings_and_earlier_results_their_keys(tmp_path):
+    order = {'kind': 'inspect', 'stops': ['pick_south']}
+    plain = orders_in(tmp_path, order)
+    plan = orders_in(tmp_path, order | {'is_interruptible': True, 'energy_j': 500})
+    spec = check_plan(plan).scenario.tasks[0].spec(0.0)
+    assert (spec.is_interruptible, spec.energy_j) == (True, 500)
+    assert plan.key({}) != plain.key({})
+    assert replace(plan, release='0.7.0').key({}) == replace(plain, release='0.7.0').key({})
 
 
 def test_orders_keep_their_steps_their_sequence_and_their_robot(tmp_path):

@@ -16,6 +16,7 @@ sys.path.insert(0, str(ROOT / 'tools'))
 
 from reference.interfaces import interfaces, read_interface
 from reference.pages import PARTS, refreshed
+from reference.typed_fields import FILE, typed_fields
 from reference.words import words_by_part, written_words
 
 
@@ -23,6 +24,10 @@ from reference.words import words_by_part, written_words
 def test_nothing_generated_is_stale(page: Path) -> None:
     text = page.read_text(encoding='utf-8')
     assert refreshed(text) == text, 'run `python tools/reference`'
+
+
+def test_type_checkers_see_the_declared_fields_of_a_task() -> None:
+    assert FILE.read_text(encoding='utf-8') == typed_fields(), 'run `python tools/reference`'
 
 
 def test_every_part_is_on_some_page() -> None:

@@ -26,7 +26,7 @@ from muster.scenarios.shifts.shift import Situation
 
 EXEMPT = {
     'the client turns a date into the team time that a drawn duration also gives': (
-        'WorkOptions.deadline WorkOptions.earliest_start'
+        'WorkFields.deadline WorkFields.earliest_start'
     ),
     'it has no effect': 'Team.edition Coordination.leave_keeps_floor',
     'a file cannot change it': 'MissionModel.kind StepModel.status',

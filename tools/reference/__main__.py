@@ -1,7 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""`python tools/reference`: bring every generated part of docs/ up to date."""
+"""`python tools/reference`: bring every generated part of docs/, and the types of a task's
+fields, up to date."""
 
 from __future__ import annotations
 
@@ -11,9 +12,11 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from reference.pages import DOCS, pages, refreshed
+from reference.typed_fields import FILE, typed_fields
 
 
 def main() -> None:
+    FILE.write_text(typed_fields(), encoding='utf-8')
     for page in pages():
         text = page.read_text(encoding='utf-8')
         new = refreshed(text)

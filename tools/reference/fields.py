@@ -122,12 +122,12 @@ def anchor(heading: str) -> str:
 
 
 def describe_fields(model: type[BaseModel]) -> str:
-    texts: dict[str, str] = {}
+    texts = {name: field.description or '' for name, field in model.model_fields.items()}
     for base in reversed(model.__mro__):
         if base.__module__.startswith('muster.'):
             texts.update(_docstrings(inspect.getfile(base))[base.__name__])
     rows = (
-        (f'`{name}`', _default(field), f'{texts.get(name, "")} {_section(field.annotation)}')
+        (f'`{name}`', _default(field), f'{texts[name]} {_section(field.annotation)}')
         for name, field in model.model_fields.items()
     )
     return reference_table(('field', 'default', 'description'), rows)

@@ -15,6 +15,8 @@ from pathlib import Path
 
 import griffe
 
+from muster.client.models import WorkOptions
+from muster.core.task_fields import FIELDS
 from reference.interfaces import PACKAGE, read_interface
 
 SOURCE = Path(__file__).resolve().parents[2] / 'src'
@@ -87,8 +89,6 @@ FIELDS_ONLY = {'WorkOptions', 'StepModel', 'Task', 'TaskResult', 'TaskSpec', 'St
 """Their methods are for muster's own use."""
 MESSAGES = {
     'Task': 'msg/Task.msg',
-    'TaskSpec': 'msg/TaskSpec.msg',
-    'WorkOptions': 'msg/TaskSpec.msg',
     'Stop': 'msg/Stop.msg',
     'Response': 'msg/TaskResponse.msg',
     'Outcome': 'action/ExecuteTask.action',
@@ -141,7 +141,8 @@ def _class(one: griffe.Class) -> Iterator[str]:
     yield _text(one)
     if one.name in SUMMARY_ONLY:
         return
-    public = [member for name, member in one.members.items() if not name.startswith('_')]
+    holder = _package()['client.typed_fields.WorkFields'] if one.name == 'WorkOptions' else one
+    public = [member for name, member in holder.members.items() if not name.startswith('_')]
     if one.name in FIELDS_ONLY:
         public = [member for member in public if 'property' not in member.labels]
     fields = [member for member in public if member.is_attribute]
@@ -165,7 +166,11 @@ def _class(one: griffe.Class) -> Iterator[str]:
 
 def _row(field: griffe.Attribute, has_default: bool) -> str:
     # The limits in `Annotated[...]` are in the OpenAPI document.
-    kind = re.sub(r'Annotated\[(\w+), .*\)\]', r'\1', str(field.annotation or ''))
+    kind = re.sub(
+        r'Annotated\[(.+?), (?:Asked|Field|\w+Validator)\(.*\)\]',
+        r'\1',
+        str(field.annotation or ''),
+    )
     default = str(field.value) if has_default and field.value is not None else ''
     default = re.sub(r'^(?:\w+\.)?field\(default=(.*)\)$', r'\1', default)
     default = re.sub(r'^(?:\w+\.)?field\(default_factory=(.*)\)$', r'\1()', default)
@@ -180,6 +185,10 @@ def _meaning(field: griffe.Attribute) -> str:
 
 
 def _comments(one: griffe.Class) -> dict[str, str]:
+    if one.name == 'TaskSpec':
+        return {x.name: f'[{x.unit}] {x.help}'.removeprefix('[] ') for x in FIELDS.values()}
+    if one.name == 'WorkFields':
+        return {key: field.description or '' for key, field in WorkOptions.model_fields.items()}
     if one.name not in MESSAGES:
         return {}
     sections = read_interface(PACKAGE / MESSAGES[one.name]).sections

@@ -15,6 +15,7 @@ import msgspec
 
 from muster.client.wire import MOST_BODY_BYTES
 from muster.core.step_checks import NESTED_FOLLOW_UPS
+from muster.core.task_fields import STEP_LISTS
 
 MOST_ENTRIES = 16_384
 """Of all lists of one request together."""
@@ -23,7 +24,6 @@ MOST_FIELDS = 32_768
 MOST_STEPS = 2048
 """Of one request, with its clean-ups and follow-ups."""
 TOO_DEEP = 'lists and objects are nested too deeply: the limit is just below 1,000 levels'
-_STEP_LISTS = ('steps', 'on_cancel', 'on_failure')
 _FREE_FORM = ('parameters', 'values')
 _MOST_STEP_LEVELS = 3
 
@@ -51,8 +51,8 @@ def size_flaw(value: Any) -> str:
             if level is None or name in _FREE_FORM:
                 left.append((item, None))
             else:
-                steps += len(item) * (name in _STEP_LISTS)
-                left.append((item, level + (name in _STEP_LISTS)))
+                steps += len(item) * (name in STEP_LISTS)
+                left.append((item, level + (name in STEP_LISTS)))
     return ''
 
 

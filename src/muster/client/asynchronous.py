@@ -83,6 +83,19 @@ if TYPE_CHECKING:
 
     from typing_extensions import Self, Unpack
 
+    from muster.client.typed_fields import Options
+
+    class Changes(Options, total=False):
+        """The fields that `amend` can replace, and its condition."""
+
+        if_match: str | None
+        stops: Sequence[StopLike]
+        parameters: Mapping[str, Any]
+        steps: Sequence[StepLike]
+        on_cancel: Sequence[StepLike]
+        on_failure: Sequence[StepLike]
+
+
 TOKEN_VARIABLE = 'MUSTER_TOKEN'
 POLL_S = 10.0
 """[s] for which one call of the transport waits for a task or an event."""
@@ -90,45 +103,6 @@ SILENT_S = 30.0
 """[s] without a team after which waiting for a task is given up."""
 StopLike = str | Stop | Mapping[str, Any]
 StepLike = Mapping[str, Any]
-
-
-class Options(TypedDict, total=False):
-    """Optional fields of a task or mission; `models.WorkOptions` describes them."""
-
-    robot: RobotId
-    labels: Mapping[str, str] | None
-    priority: int
-    deadline: float | str | date | None
-    deadline_in_s: float | str | None
-    deadline_is_soft: bool
-    late_cost: float
-    earliest_start: float | str | date | None
-    earliest_start_in_s: float | str | None
-    capabilities: Sequence[str]
-    quantities: Mapping[str, float]
-    predecessors: Sequence[TaskId]
-    starts_with: Sequence[TaskId]
-    robots_needed: int
-    roles: Sequence[Mapping[str, Any]]
-    duration_s: float | str
-    duration_spread_s: float | str
-    energy_j: float
-    retries: int
-    exclusive: bool
-    is_critical: bool
-    is_interruptible: bool
-    requester: str
-
-
-class Changes(Options, total=False):
-    """The fields that `amend` can replace, and its condition."""
-
-    if_match: str | None
-    stops: Sequence[StopLike]
-    parameters: Mapping[str, Any]
-    steps: Sequence[StepLike]
-    on_cancel: Sequence[StepLike]
-    on_failure: Sequence[StepLike]
 
 
 class Times(TypedDict, total=False):

@@ -12,9 +12,9 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date, datetime, timezone
-from typing import Annotated, Any, Literal, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any, Literal, TypeVar
 
 import pydantic
 from pydantic import AfterValidator, BeforeValidator, ConfigDict, Discriminator, Field, Tag
@@ -22,6 +22,7 @@ from pydantic import AfterValidator, BeforeValidator, ConfigDict, Discriminator,
 from muster.client.errors import InvalidRequestError
 from muster.core.patches import patch_of
 from muster.core.step_checks import rule_flaws
+from muster.core.task_fields import FIELDS, MOMENTS, MOST_AMOUNT, STEP_LISTS, TaskField, names_of
 from muster.core.types import MISSION, Patch, Pose2D, Role, Schedule, Step, Stop, Submit, TaskSpec
 from muster.runtime.files import moments
 from muster.runtime.files.jobs.step_rules import StepRules
@@ -34,9 +35,7 @@ NO_MOMENTS = (
     'times of a recurring task or a saved job count from each occurrence: give deadline_in_s and '
     'earliest_start_in_s'
 )
-_MOST = 1e12
 _YEAR_9999_S = 253_370_764_800
-_TIMES = ('deadline', 'earliest_start')
 Parsed = TypeVar('Parsed', bound='Model')
 
 
@@ -91,23 +90,25 @@ def _checked_text(text: str) -> str:
     return text
 
 
+def _span_schema(least: float = 0, most: float = MOST_AMOUNT) -> pydantic.WithJsonSchema:
+    number = {'type': 'number', 'minimum': least, 'maximum': most}
+    return pydantic.WithJsonSchema({'anyOf': [number, {'type': 'string'}]})
+
+
 Text = Annotated[str, Field(max_length=1024), AfterValidator(_checked_text)]
 Name = Annotated[str, Field(min_length=1, max_length=256), AfterValidator(_checked_text)]
-Amount = Annotated[float, Field(ge=0, le=_MOST)]
+Amount = Annotated[float, Field(ge=0, le=MOST_AMOUNT)]
 _OR_TEXT = BeforeValidator(_duration)
-_SPAN_SCHEMA = pydantic.WithJsonSchema(
-    {'anyOf': [{'type': 'number', 'minimum': 0, 'maximum': _MOST}, {'type': 'string'}]}
-)
-Duration = Annotated[float, Field(ge=0, le=_MOST), _OR_TEXT, _SPAN_SCHEMA]
+Duration = Annotated[float, Field(ge=0, le=MOST_AMOUNT), _OR_TEXT, _span_schema()]
 """[s], or text such as `5m`."""
-Delay = Annotated[float, Field(gt=0, le=_MOST), _OR_TEXT, _SPAN_SCHEMA]
+Delay = Annotated[float, Field(gt=0, le=MOST_AMOUNT), _OR_TEXT, _span_schema()]
 """A duration above 0."""
 Byte = Annotated[int, Field(ge=0, le=255)]
 Parameters = Annotated[dict[str, Any], AfterValidator(_checked_parameters)]
 Moment = Annotated[
     float,
     'team time',
-    Field(gt=0, le=_MOST),
+    Field(gt=0, le=MOST_AMOUNT),
     BeforeValidator(_seconds),
     pydantic.WithJsonSchema(
         {
@@ -230,54 +231,57 @@ class StepModel(StepRules, Model):
         return Step(**{**dict(self), **self.rules(), **converted, 'task': task, 'status': ''})
 
 
-class WorkOptions(Model):
-    """The fields that tasks and missions share."""
+def _model_fields(field: TaskField) -> Iterator[tuple[str, Any]]:
+    """Yield the key, type and default of each field by which these models state a task's."""
+    limits = Field(ge=field.least, le=field.most)
+    kinds: dict[str | None, Any] = {
+        'text': Text,
+        'flag': bool,
+        'count': Annotated[int, limits],
+        'amount': Annotated[float, limits],
+        'duration': Annotated[float, limits, _OR_TEXT, _span_schema(field.least, field.most)],
+        'moment': Moment,
+        'names': list[Name],
+        'amounts': dict[Name, Amount],
+        'labels': dict[Name, Text],
+        'roles': list[RoleModel],
+    }
+    kind, text = kinds[field.kind], field.help
+    if field.kind == 'duration':
+        text += ' In seconds, or as text such as "5m".'
+    if field.kind == 'moment':
+        day, delay = ('end', Delay) if field.key == 'deadline' else ('start', Duration)
+        text += (
+            f' RFC 3339, a date (its {day}), a duration such as "2h", or team time as a number.'
+        )
+        yield field.key, (kind | None, Field(None, description=text))
+        text = 'From now; in a schedule, from each occurrence.'
+        yield f'{field.key}_in_s', (delay | None, Field(None, description=text))
+    elif field.name == 'robots_needed':  # Its default depends on the roles.
+        yield field.key, (kind | None, Field(None, description=f'{text} Without roles, 1.'))
+    else:
+        default = list(field.default) if isinstance(field.default, tuple) else field.default
+        yield field.key, (kind, Field(default, description=text))
 
-    robot: Text = ''
-    """Only this robot may do it."""
-    labels: dict[Name, Text] = {}
-    """The requester's own keys, such as an order number, by which it can be found."""
-    priority: Byte = 100
-    """255 is done first."""
-    deadline: Moment | None = None
-    """RFC 3339, a date (its end), a duration such as "2h", or team time as a number."""
-    deadline_in_s: Delay | None = None
-    """From now; in a schedule, from each occurrence."""
-    deadline_is_soft: bool = False
-    late_cost: Amount = 1.0
-    """Seconds of work that a second after a soft deadline counts for."""
-    earliest_start: Moment | None = None
-    """RFC 3339, a date (its start), a duration such as "2h", or team time as a number."""
-    earliest_start_in_s: Duration | None = None
-    """From now; in a schedule, from each occurrence."""
-    capabilities: list[Name] = []
-    quantities: dict[Name, Amount] = {}
-    """Least amounts that each robot must have, such as payload_kg: 8."""
-    predecessors: list[Name] = []
-    """Tasks that must be done first."""
-    starts_with: list[Name] = []
-    """Tasks that set out at the same moment, on other robots."""
-    robots_needed: Annotated[int, Field(ge=1, le=255)] | None = None
-    """By default 1, or one for each role."""
-    roles: list[RoleModel] = []
-    duration_s: Duration = 0.0
-    """Estimated work, without travel; 0: the skill's own estimate."""
-    duration_spread_s: Duration = 0.0
-    energy_j: Amount = 0.0
-    retries: Byte = 2
-    exclusive: bool = True
-    """If false, it may be done twice, and robots also do it while nobody leads."""
-    is_critical: bool = False
-    """A second robot is kept ready for it."""
-    is_interruptible: bool = False
-    """It stops for a task of higher priority."""
-    requester: Text = ''
+
+if TYPE_CHECKING:
+    from muster.client.typed_fields import WorkFields
+else:
+    WorkFields = pydantic.create_model(
+        'WorkFields',
+        __base__=Model,
+        **dict(x for one in FIELDS.values() if one.section != 'work' for x in _model_fields(one)),
+    )
+
+
+class WorkOptions(WorkFields, Model):
+    """The fields that tasks and missions share."""
 
     @pydantic.model_validator(mode='before')
     @classmethod
     def _durations_count_from_now(cls, given: Any) -> Any:
         """`deadline: 2h` is `deadline_in_s: 7200`."""
-        for name in _TIMES if isinstance(given, dict) else ():
+        for name in MOMENTS if isinstance(given, dict) else ():
             if isinstance(given.get(name), str) and given.get(f'{name}_in_s') is None:
                 with contextlib.suppress(ValueError):  # the field says what is wrong with it
                     if not isinstance(delay := moments.parse_time(given[name]), datetime):
@@ -286,7 +290,7 @@ class WorkOptions(Model):
 
     @pydantic.model_validator(mode='after')
     def _check_times(self) -> Any:
-        for name in _TIMES:
+        for name in MOMENTS:
             if getattr(self, name) is not None and getattr(self, f'{name}_in_s') is not None:
                 raise ValueError(f'give {name} or {name}_in_s, not both')
             if (getattr(self, name) or 0.0) > _YEAR_9999_S:
@@ -297,7 +301,7 @@ class WorkOptions(Model):
     def times(self) -> dict[str, moments.When]:
         """The deadline and the earliest start, by their names in `TaskSpec`."""
         times: dict[str, moments.When] = {}
-        for name in _TIMES:
+        for name in MOMENTS:
             if moment := getattr(self, name):
                 times[f'{name}_s'] = datetime.fromtimestamp(moment, timezone.utc)
             elif delay_s := getattr(self, f'{name}_in_s'):
@@ -316,7 +320,7 @@ class WorkOptions(Model):
         """
         given, times = self.model_fields_set, self.times
         fields = {name: getattr(self, name) for name in given}
-        for name in _TIMES:
+        for name in MOMENTS:
             moment, _ = fields.pop(name, None), fields.pop(f'{name}_in_s', None)
             if moment and moment < moments.YEAR_2001_S < now:
                 raise InvalidRequestError(
@@ -345,8 +349,8 @@ def _roles(roles: list[RoleModel]) -> tuple[Role, ...]:
 
 
 _CONVERSIONS: dict[str, Any] = {
-    **dict.fromkeys(('capabilities', 'predecessors', 'starts_with'), tuple),
-    **dict.fromkeys(('steps', 'on_cancel', 'on_failure'), _steps),
+    **dict.fromkeys(names_of('names'), tuple),
+    **dict.fromkeys(STEP_LISTS, _steps),
     'stops': _stops,
     'parameters': _parameters,
     'roles': _roles,
@@ -397,8 +401,8 @@ class MissionModel(WorkOptions):
 
     @pydantic.model_validator(mode='after')
     def _check_rules(self) -> Any:
-        fields = ('steps', 'on_cancel', 'on_failure')
-        if flaws := [x for name in fields for x in rule_flaws(_steps(getattr(self, name)), name)]:
+        flaws = [x for name in STEP_LISTS for x in rule_flaws(_steps(getattr(self, name)), name)]
+        if flaws:
             raise ValueError('\n'.join(flaws))
         return self
 

@@ -27,6 +27,7 @@ from muster.core.ledger.task import Task
 from muster.core.parameters import is_too_deep
 from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import StationStatus
+from muster.core.task_fields import MOMENTS, STEP_LISTS
 from muster.core.types import (
     Delivery,
     HelpRequest,
@@ -58,7 +59,6 @@ Value = TypeVar('Value')
 Work = Annotated[
     dict[str, Any], msgspec.Meta(extra_json_schema={'$ref': '#/components/schemas/Work'})
 ]
-_STEP_LISTS = ('steps', 'on_cancel', 'on_failure')
 
 
 class Flaw(msgspec.Struct, frozen=True):
@@ -325,10 +325,10 @@ def job_of_record(record: JobRecord) -> SavedJob:
 def _work(spec: TaskSpec, suffix: str = '') -> dict[str, Any]:
     """A specification in the form of `models`, without most fields that are at their default."""
     fields = {'labels': {}, 'priority': spec.priority, **_readable(msgspec.to_builtins(spec))}
-    for name in ('deadline', 'earliest_start'):
+    for name in MOMENTS:
         if f'{name}_s' in fields:
             fields[name + suffix] = fields.pop(f'{name}_s')
-    for name in fields.keys() & _STEP_LISTS:
+    for name in fields.keys() & STEP_LISTS:
         fields[name] = [_readable(step) for step in fields[name]]
     return fields
 
@@ -360,9 +360,9 @@ def _parsed(parameters: str) -> Any:
 
 def _spec(work: Mapping[str, Any], suffix: str = '') -> TaskSpec:
     fields = _stored(work)
-    for name in ('deadline', 'earliest_start'):
+    for name in MOMENTS:
         fields[f'{name}_s'] = fields.pop(name + suffix, 0.0)
-    for name in fields.keys() & _STEP_LISTS:
+    for name in fields.keys() & STEP_LISTS:
         fields[name] = [_stored(step) for step in fields[name]]
     return msgspec.convert(fields, TaskSpec)
 

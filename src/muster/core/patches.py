@@ -13,16 +13,18 @@ import msgspec
 from msgspec.structs import replace
 
 from muster.core.missions import RULES, as_asked, asked_stops, from_step
+from muster.core.task_fields import FIELDS, STEP_LISTS
 from muster.core.types import UNREADABLE, Patch, RequestId, Step, TaskId, TaskSpec
 
-CHANGEABLE = frozenset(TaskSpec.__struct_fields__) - {'first_step', 'once', 'keeps_load'}
-DESCRIPTIVE = frozenset({'labels', 'requester'})
+CHANGEABLE = frozenset(FIELDS)
+DESCRIPTIVE = frozenset(name for name, one in FIELDS.items() if one.amending == 'describes')
 """Fields on which no plan depends."""
-UNOBTRUSIVE = DESCRIPTIVE | {'priority'}
+UNOBTRUSIVE = DESCRIPTIVE | {x.name for x in FIELDS.values() if x.amending == 'keeps_running'}
 """Fields that change without stopping a robot that has begun the task."""
 STALE = 'revision: '
 """Begins the refusal of a change whose `if_match` does not hold."""
 NO_FIELDS = TaskSpec(kind='')
+_SINCE_0_5 = TaskSpec.__struct_fields__[TaskSpec.__struct_fields__.index('once') :]
 _ENCODER = msgspec.json.Encoder(order='deterministic')
 
 
@@ -58,7 +60,7 @@ def revision_of(spec: TaskSpec) -> str:
     """A digest of what is asked for. It is the same in the ledger and in every client, and does
     not change as the work goes on."""
     fields = _canonical(_as_asked(spec))
-    for name in ('steps', 'on_cancel', 'on_failure'):
+    for name in STEP_LISTS:
         fields[name] = [_canonical(step) for step in fields[name]]
     return hashlib.blake2b(_ENCODER.encode(fields), digest_size=8).hexdigest()
 
@@ -81,11 +83,12 @@ def _as_asked(spec: TaskSpec) -> TaskSpec:
 def _canonical(work: TaskSpec | Step) -> dict[str, Any]:
     fields = msgspec.structs.asdict(work)
     # Revisions are in stored logs, so a field that release 0.4 lacks counts only if it is set.
-    for name in (
-        (*RULES, 'status', 'is_handed_over') if isinstance(work, Step) else ('once', 'keeps_load')
-    ):
-        if not fields[name]:
-            del fields[name]
+    if isinstance(work, Step):
+        unset = [name for name in (*RULES, 'status', 'is_handed_over') if not fields[name]]
+    else:
+        unset = [name for name in _SINCE_0_5 if fields[name] == getattr(NO_FIELDS, name)]
+    for name in unset:
+        del fields[name]
     if 'task' in fields:
         fields['task'] = revision_of(fields['task'])
     fields['stops'] = [stop.place or stop.pose for stop in work.stops]

@@ -18,6 +18,7 @@ from typing import Annotated, Any, Final, Literal, TypeAlias
 import msgspec
 from msgspec.structs import force_setattr
 
+from muster.core.asked import Asked
 from muster.core.model_versions import ModelFile, ModelReport, RolloutAction, RolloutPlan
 from muster.core.site_versions import SiteHistory
 from muster.core.stops.table import Stops
@@ -344,47 +345,146 @@ TEAM = 'team'
 
 
 class TaskSpec(_Sparse, frozen=True, kw_only=True):
-    """What somebody wants done. See muster_msgs/TaskSpec for units and meaning of each field."""
+    """What somebody wants done. Moments are team time, and 0 means none."""
 
-    kind: str
-    stops: tuple[Stop, ...] = ()
-    capabilities: tuple[str, ...] = ()
-    robots_needed: int = 1
-    duration_s: float = 0.0
-    energy_j: float = 0.0
-    priority: int = 100
-    earliest_start_s: float = 0.0
-    deadline_s: float = 0.0
-    predecessors: tuple[TaskId, ...] = ()
-    exclusive: bool = True
-    retries: int = 2
-    parameters: str = ''
-    requester: str = ''
-    quantities: dict[str, float] = {}
-    """Least amounts that each robot must have, such as payload_kg: 8."""
-    duration_spread_s: float = 0.0
-    """[s] standard deviation of `duration_s`."""
-    deadline_is_soft: bool = False
-    """A soft deadline may be missed, at `late_cost` for each second; a hard one may not."""
-    late_cost: float = 1.0
-    """[s/s] seconds of work that one second after a soft deadline counts for."""
-    starts_with: tuple[TaskId, ...] = ()
-    """Tasks that set out at the same moment as this one, on other robots."""
-    roles: tuple[Role, ...] = ()
-    """One for each robot of a coalition; without roles all robots do the same."""
-    is_critical: bool = False
-    """The second-best robot is kept ready, and has the task at once when the first fails."""
-    robot: RobotId = ''
-    """Only this robot may do it."""
-    labels: dict[str, str] = {}
-    """The requester's own, such as an order number."""
-    is_interruptible: bool = False
-    """It stops for a task of higher priority, even if its skill does not say so."""
-    steps: tuple[Step, ...] = ()
-    """Of a mission, whose `kind` is `MISSION`. The ledger derives its `stops` from them."""
-    on_cancel: tuple[Step, ...] = ()
-    """Clean-up, done by the robot that had begun the mission."""
-    on_failure: tuple[Step, ...] = ()
+    # Every other form of a task is derived from the fields with `Asked`. Add a new one at the end.
+    kind: Annotated[str, Asked('The skill that performs it.', 'work', refers_to='skill')]
+    stops: Annotated[tuple[Stop, ...], Asked('The places to visit, in this order.', 'work')] = ()
+    capabilities: Annotated[
+        tuple[str, ...],
+        Asked(
+            'What each robot must have, beyond what the skill requires.',
+            'robots',
+            short='capability',
+        ),
+    ] = ()
+    robots_needed: Annotated[
+        int,
+        Asked(
+            'How many robots do it together; one for each role.', 'robots', least=1, short='robots'
+        ),
+    ] = 1
+    duration_s: Annotated[
+        float,
+        Asked(
+            "Expected work, without travel; 0: the skill's own estimate.",
+            'effort',
+            's',
+            short='duration',
+        ),
+    ] = 0.0
+    energy_j: Annotated[float, Asked('Expected energy, without travel.', 'effort', 'J')] = 0.0
+    priority: Annotated[
+        int, Asked('Higher priorities go first.', 'time', amending='keeps_running')
+    ] = 100
+    earliest_start_s: Annotated[
+        float,
+        Asked(
+            'The work begins no sooner. The robot may walk there earlier and wait.',
+            'time',
+            's',
+            kind='moment',
+            short='not_before',
+        ),
+    ] = 0.0
+    deadline_s: Annotated[
+        float,
+        Asked(
+            'When it must have ended. Only a robot that can finish by then gets the task.',
+            'time',
+            's',
+            kind='moment',
+            short='deadline',
+        ),
+    ] = 0.0
+    predecessors: Annotated[
+        tuple[TaskId, ...],
+        Asked('Tasks that must be done first.', 'time', refers_to='task', short='after'),
+    ] = ()
+    exclusive: Annotated[
+        bool,
+        Asked('Unless it is exclusive, it may be done twice, and robots do it without a leader.'),
+    ] = True
+    retries: Annotated[int, Asked('How often a failed attempt is retried.')] = 2
+    parameters: Annotated[
+        str, Asked("The skill's parameters, as a JSON object.", 'work', kind='json')
+    ] = ''
+    requester: Annotated[str, Asked('Who asked.', 'origin', amending='describes')] = ''
+    quantities: Annotated[
+        dict[str, float],
+        Asked(
+            'Least amounts that each robot must have, such as 8 of payload_kg.',
+            'robots',
+            short='needs',
+        ),
+    ] = {}
+    duration_spread_s: Annotated[
+        float,
+        Asked(
+            'Standard deviation of the duration. Plans then allow for more than the mean.',
+            'effort',
+            's',
+            short='spread',
+            qualifies='duration_s',
+        ),
+    ] = 0.0
+    deadline_is_soft: Annotated[
+        bool,
+        Asked('The deadline may be missed, at the late cost.', 'time', qualifies='deadline_s'),
+    ] = False
+    late_cost: Annotated[
+        float,
+        Asked(
+            'Seconds of work that each second after a soft deadline counts for.',
+            'time',
+            's/s',
+            most=1_000_000,
+            qualifies='deadline_s',
+        ),
+    ] = 1.0
+    starts_with: Annotated[
+        tuple[TaskId, ...],
+        Asked(
+            'Tasks that set out at the same moment, on other robots.',
+            'time',
+            refers_to='task',
+            amending='refused',
+        ),
+    ] = ()
+    roles: Annotated[
+        tuple[Role, ...],
+        Asked(
+            'What each robot of a joint task needs in addition. Without roles, all are alike.',
+            'robots',
+            short='role',
+        ),
+    ] = ()
+    is_critical: Annotated[
+        bool, Asked('A second robot is kept ready to take over.', 'robots', short='critical')
+    ] = False
+    robot: Annotated[RobotId, Asked('Only this robot may do it.', 'robots', refers_to='robot')] = (
+        ''
+    )
+    labels: Annotated[
+        dict[str, str],
+        Asked(
+            'Your own keys by which to find it, such as an order number.',
+            short='label',
+            amending='describes',
+        ),
+    ] = {}
+    is_interruptible: Annotated[
+        bool, Asked('It stops for a task of higher priority.', short='interruptible')
+    ] = False
+    steps: Annotated[
+        tuple[Step, ...], Asked("A mission's steps, from which its stops follow.", 'work')
+    ] = ()
+    on_cancel: Annotated[
+        tuple[Step, ...], Asked("Clean-up by a mission's robot, if it is cancelled.", 'work')
+    ] = ()
+    on_failure: Annotated[
+        tuple[Step, ...], Asked("Clean-up by a mission's robot, if it fails.", 'work')
+    ] = ()
     first_step: int = 0
     """Set by the ledger: the index of the step at which the next attempt begins."""
     once: bool = False

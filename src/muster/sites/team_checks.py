@@ -237,15 +237,15 @@ def _unstaffed(
     skill = skill_of(spec, skills)
     if skill is None:
         return f'it needs the skill {missing_skill(spec, skills)!r}; add it to the team file'
-    requires = (*skill.requires, *task.capabilities)
+    requires = (*skill.requires, *spec.capabilities)
     needs = {
-        name: max(skill.needs.get(name, 0.0), task.quantities.get(name, 0.0))
-        for name in (*skill.needs, *task.quantities)
+        name: max(skill.needs.get(name, 0.0), spec.quantities.get(name, 0.0))
+        for name in (*skill.needs, *spec.quantities)
     }
     robots = _able(team.robots, capabilities, requires, needs)
-    if len(robots) < task.robots_needed:
+    if len(robots) < spec.robots_needed:
         return (
-            f'it needs {task.robots_needed} with {_demands(requires, needs)}, but the team has '
+            f'it needs {spec.robots_needed} with {_demands(requires, needs)}, but the team has '
             f'{len(robots)}; change the task, or the capabilities of a robot'
         )
     if task.roles:
@@ -262,10 +262,10 @@ def _unstaffed(
     if first is not None and _is_finite(first) and roadmap.is_reachable(first):
         starts = filter(_is_finite, (team.start_pose(robot.name) for robot in robots))
         count = sum(roadmap.is_connected(roadmap.on_level(start), first) for start in starts)
-        if count < task.robots_needed:
+        if count < spec.robots_needed:
             return (
                 f'{count} of the capable robots can reach {_named(stops[0])} from their starts, '
-                f'but it needs {task.robots_needed}; add a lane, or move a start'
+                f'but it needs {spec.robots_needed}; add a lane, or move a start'
             )
         way = [at for at in map(roadmap.pose_of, stops) if at is not None and _is_finite(at)]
         barring = [
@@ -274,7 +274,7 @@ def _unstaffed(
             )
             for robot in robots
         ]
-        if barring.count([]) < task.robots_needed:
+        if barring.count([]) < spec.robots_needed:
             rules = in_words(itertools.chain(*barring))
             return f'too few capable robots may pass {rules}; change the task or the rule'
     return ''

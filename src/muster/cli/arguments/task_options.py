@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import functools
 import json
-import operator
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import click
 
 from muster.cli.arguments.demands import AMOUNT, ROLE
 from muster.cli.arguments.quantities import Duration, Moment
+from muster.core.task_fields import FIELDS, MOST_AMOUNT, SETTINGS, TaskField
 from muster.runtime.files.moments import When, team_time
 
 
@@ -60,152 +60,84 @@ def label_option(purpose: str) -> Callable[[Callable[..., Any]], Callable[..., A
     )
 
 
-_OPTIONS = (
-    click.option(
-        '--priority',
-        type=click.IntRange(0, 255),
-        help='Higher priorities go first; 100 for a new task.',
-    ),
-    click.option(
-        '--deadline',
-        type=Moment(is_deadline=True),
-        metavar='WHEN',
-        help='Time from now (90, 5m, 1h30m), a date and time (2027-03-01T17:00), or a date, which '
-        'means its end. Only a robot that can finish by then gets the task.',
-    ),
-    click.option(
-        '--soft-deadline',
-        type=Moment(may_be_past=True, is_deadline=True),
-        metavar='WHEN',
-        help='Like --deadline, but may be missed, at --late-cost.',
-    ),
-    click.option(
-        '--late-cost',
-        type=click.FloatRange(min=0),
-        metavar='NUMBER',
-        help='Cost of each second after the soft deadline, in seconds of work; 1 for a new task.',
-    ),
-    click.option(
-        '--not-before',
-        type=Moment(may_be_past=True),
-        metavar='WHEN',
-        help='Earliest start, as a time from now or a date and time. The robot may walk there '
-        'earlier and wait.',
-    ),
-    click.option(
-        '--duration',
-        type=Duration(min=0),
-        metavar='SECONDS',
-        help="Expected time of work at the stops, if it differs from the skill's estimate.",
-    ),
-    click.option(
-        '--spread',
-        type=Duration(min=0),
-        metavar='SECONDS',
-        help='Standard deviation of that time. Plans then allow for more than the mean.',
-    ),
-    click.option(
-        '--capability',
-        'capabilities',
-        multiple=True,
-        help='A capability that the robot must have; repeatable.',
-    ),
-    click.option(
-        '--needs',
-        type=AMOUNT,
-        multiple=True,
-        metavar='NAME=AMOUNT',
-        help='A quantity that the robot must have at least, e.g. payload_kg=8; repeatable.',
-    ),
-    click.option(
-        '--robots',
-        type=click.IntRange(1, 255),
-        metavar='NUMBER',
-        help='Number of robots that do the task together: 1 for a new task, or one per --role.',
-    ),
-    click.option(
-        '--role',
-        'roles',
-        type=ROLE,
-        multiple=True,
-        metavar='NAME[:DEMAND,...]',
-        help='A role for one robot of a joint task, with the further capabilities and quantities '
-        'that it needs; repeatable.',
-    ),
-    click.option(
-        '--after',
-        'predecessors',
-        multiple=True,
-        metavar='TASK',
-        help='Start only after this task is done; repeatable.',
-    ),
-    click.option(
-        '--not-exclusive',
-        is_flag=True,
-        help='Allow the task to be done twice, so that robots can do it without a leader.',
-    ),
-    click.option('--robot', metavar='NAME', help='Only this robot may do the task.'),
-    label_option('A label for finding the task later, such as order=4711'),
-    click.option(
-        '--interruptible', is_flag=True, help='Let a task of higher priority interrupt this one.'
-    ),
-    click.option('--critical', is_flag=True, help='Keep a second robot ready to take over.'),
-    click.option(
-        '--retries',
-        type=click.IntRange(0, 255),
-        help='How often a failed attempt is retried; 2 for a new task.',
-    ),
-    click.option(
-        '--parameters',
-        callback=_json_object,
-        metavar='JSON',
-        help='The skill\'s parameters as a JSON object, e.g. \'{"parcel": "parcel_1"}\'.',
-    ),
+_WHEN = 'Give a time from now (90, 5m, 1h30m), a date and time (2027-03-01T17:00), or a date'
+_SOFT_DEADLINE = click.option(
+    '--soft-deadline',
+    type=Moment(may_be_past=True, is_deadline=True),
+    metavar='WHEN',
+    help='Like --deadline, but may be missed, at --late-cost.',
 )
 
-synchronised = click.option(
-    '--starts-with',
-    multiple=True,
-    metavar='TASK',
-    help='Start at the same moment as this task, on another robot; repeatable.',
-)
 
-_FIELDS: dict[str, tuple[str, Callable[[Any], Any]]] = {
-    'priority': ('priority', int),
-    'late_cost': ('late_cost', float),
-    'duration': ('duration_s', float),
-    'spread': ('duration_spread_s', float),
-    'capabilities': ('capabilities', tuple),
-    'needs': ('quantities', dict),
-    'robots': ('robots_needed', int),
-    'roles': ('roles', tuple),
-    'predecessors': ('predecessors', tuple),
-    'not_exclusive': ('exclusive', operator.not_),
-    'critical': ('is_critical', bool),
-    'robot': ('robot', str),
-    'labels': ('labels', dict),
-    'interruptible': ('is_interruptible', bool),
-    'retries': ('retries', int),
-    'parameters': ('parameters', str),
-}
-"""Options by name: the field of the task that each sets."""
+def option_name(field: TaskField) -> str:
+    """Without its leading dashes. A flag that is set by default has an option that clears it."""
+    name = (field.short or field.name).replace('_', '-')
+    return f'not-{name}' if field.default is True else name
+
+
+def _option(field: TaskField) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
+    if field.name == 'deadline_is_soft':
+        return _SOFT_DEADLINE
+    is_deadline = field.name == 'deadline_s'
+    limits: dict[str, Any] = {'min': field.least}
+    if field.most != MOST_AMOUNT:
+        limits['max'] = field.most
+    named = field.refers_to.upper() or 'NAME'
+    kinds: dict[str | None, dict[str, Any]] = {
+        'text': {'metavar': named},
+        'flag': {'is_flag': True},
+        'count': {'type': click.IntRange(**limits), 'metavar': 'NUMBER'},
+        'amount': {'type': click.FloatRange(**limits), 'metavar': 'NUMBER'},
+        'duration': {'type': Duration(**limits), 'metavar': 'SECONDS'},
+        'moment': {'type': Moment(not is_deadline, is_deadline), 'metavar': 'WHEN'},
+        'json': {'callback': _json_object, 'metavar': 'JSON'},
+        'names': {'multiple': True, 'metavar': named},
+        'amounts': {'multiple': True, 'type': AMOUNT, 'metavar': 'NAME=AMOUNT'},
+        'labels': {'multiple': True, 'callback': _labels, 'metavar': 'NAME=VALUE'},
+        'roles': {'multiple': True, 'type': ROLE, 'metavar': 'NAME[:DEMAND,...]'},
+    }
+    settings, text = kinds[field.kind], field.help
+    if 'multiple' in settings:
+        text += ' Repeatable.'
+    elif field.kind == 'moment':
+        text += f' {_WHEN}, which means its {"end" if is_deadline else "start"}.'
+    elif field.kind == 'json':
+        text += ' For example, \'{"parcel": "parcel_1"}\'.'
+    elif field.most and field.default:
+        text += f' A new task has {field.default:g}.'
+    return click.option(f'--{option_name(field)}', field.name, help=text, **settings)
+
+
+_TYPED = (*SETTINGS, FIELDS['parameters'])
+synchronised = _option(FIELDS['starts_with'])
+"""Only a single new task can set out with others."""
 
 
 def task_options(command: Callable[..., Any]) -> Callable[..., Any]:
-    """Give a command all options that say what a task asks for."""
-    return functools.reduce(lambda one, option: option(one), reversed(_OPTIONS), command)
+    """Give a command the options of all fields that a task can have, and that can be changed."""
+    options = [_option(one) for one in _TYPED if one.amending != 'refused']
+    return functools.reduce(lambda one, option: option(one), reversed(options), command)
+
+
+def removable() -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield each option that a task can be without, and the values that its fields then have."""
+    for field in _TYPED:
+        has_always = field.most and field.default
+        if not (has_always or field.qualifies or field.amending == 'refused'):
+            together = [one for one in _TYPED if field.name in (one.name, one.qualifies)]
+            yield option_name(field), {one.name: one.default for one in together}
 
 
 def check_together(options: dict[str, Any]) -> None:
     """Options that contradict one another, whatever the task is otherwise."""
-    if options['deadline'] and options['soft_deadline']:
+    if options['deadline_s'] and options['soft_deadline']:
         raise click.UsageError('--deadline and --soft-deadline: give one of the two')
-    due, start = options['deadline'] or options['soft_deadline'], options['not_before']
+    due, start = options['deadline_s'] or options['soft_deadline'], options['earliest_start_s']
     if due and start and start > 1e-3 and due <= start:
         raise click.UsageError(
             f'--not-before {start:g} is not before the deadline, {due:g} s from now'
         )
-    roles, robots = options['roles'], options['robots']
+    roles, robots = options['roles'], options['robots_needed']
     if roles and robots not in (None, len(roles)):
         raise click.UsageError(
             f'--robots {robots}, but {len(roles)} roles: give one --role for each robot, or none'
@@ -215,9 +147,9 @@ def check_together(options: dict[str, Any]) -> None:
 def given_fields(options: dict[str, Any], now: float) -> dict[str, Any]:
     """The fields of a task that were asked for, at the team's node time."""
     given = {
-        field: convert(options[name])
-        for name, (field, convert) in _FIELDS.items()
-        if _was_typed(options[name])
+        one.name: not one.default if one.kind == 'flag' else type(one.default)(options[one.name])
+        for one in _TYPED
+        if _was_typed(options.get(one.name))
     }
     if options['roles']:
         given['robots_needed'] = len(options['roles'])
@@ -229,7 +161,7 @@ def given_fields(options: dict[str, Any], now: float) -> dict[str, Any]:
 
 def given_times(options: dict[str, Any]) -> dict[str, When]:
     """The deadline and the earliest start as they were typed, by their names in `TaskSpec`."""
-    due, start = options['deadline'] or options['soft_deadline'], options['not_before']
+    due, start = options['deadline_s'] or options['soft_deadline'], options['earliest_start_s']
     typed = {'deadline_s': due, 'earliest_start_s': start}
     return {name: left.when for name, left in typed.items() if left is not None}
 

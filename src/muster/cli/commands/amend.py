@@ -20,6 +20,7 @@ from muster.cli.arguments.task_options import (
     check_together,
     given_fields,
     given_times,
+    removable,
     task_options,
 )
 from muster.cli.client.connection import connect, url_option
@@ -32,21 +33,7 @@ if TYPE_CHECKING:
     from muster.client import Client
     from muster.core.types import Stop
 
-_PLAIN: dict[str, dict[str, Any]] = {
-    'deadline': {'deadline_s': 0.0, 'deadline_is_soft': False, 'late_cost': 1.0},
-    'not-before': {'earliest_start_s': 0.0},
-    'not-exclusive': {'exclusive': True},
-    'duration': {'duration_s': 0.0, 'duration_spread_s': 0.0},
-    'capability': {'capabilities': ()},
-    'needs': {'quantities': {}},
-    'role': {'roles': ()},
-    'after': {'predecessors': ()},
-    'critical': {'is_critical': False},
-    'robot': {'robot': ''},
-    'label': {'labels': {}},
-    'interruptible': {'is_interruptible': False},
-    'parameters': {'parameters': ''},
-}
+_PLAIN = dict(removable())
 """What a task is without something that may have been asked for."""
 
 

@@ -55,9 +55,5 @@ def _spec(stops: tuple[Stop, ...], options: dict[str, Any], now: float) -> TaskS
     from muster.core.types import TaskSpec
 
     return TaskSpec(
-        kind=options['kind'],
-        stops=stops,
-        starts_with=options['starts_with'],
-        requester='muster submit',
-        **given_fields(options, now),
+        kind=options['kind'], stops=stops, requester='muster submit', **given_fields(options, now)
     )

@@ -14,6 +14,7 @@ from datetime import datetime
 from typing import Any
 
 from muster.client.orders import cells
+from muster.core.task_fields import FIELDS, SETTINGS
 from muster.core.types import MISSION
 from muster.runtime.files.moments import When
 from muster.runtime.files.stops import PLACE_PREFIX, stop_of
@@ -28,27 +29,23 @@ from muster.runtime.files.table import (
 )
 from muster.runtime.files.units import parse_angle
 
+_COLUMNS = {
+    one.short or one.name: one
+    for one in (FIELDS['kind'], *SETTINGS, FIELDS['parameters'])
+    if one.kind not in ('amounts', 'labels', 'roles')
+}
+"""The fields of a task that one cell can hold."""
 ALIASES = {
     'skill': 'kind',
     'places': 'stops',
     'stop': 'place',
-    'duration_s': 'duration',
     'earliest_start': 'not_before',
-    'predecessors': 'after',
-    'capability': 'capabilities',
-    'robots_needed': 'robots',
-    'deadline_s': 'deadline',
-    'earliest_start_s': 'not_before',
     'earliest_start_in_s': 'not_before_in_s',
-    'duration_spread_s': 'spread',
-    'is_critical': 'critical',
-    'is_interruptible': 'interruptible',
+    **{one.name: column for column, one in _COLUMNS.items() if one.name != column},
 }
 _PLAIN = (
-    *('id', 'kind', 'stops', 'place', 'from', 'to', 'x', 'y', 'yaw', 'level', 'priority', 'robot'),
-    *('deadline', 'soft_deadline', 'not_before', 'duration', 'retries', 'robots', 'capabilities'),
-    *('after', 'critical', 'interruptible', 'parameters', 'deadline_in_s', 'not_before_in_s'),
-    *('deadline_is_soft', 'late_cost', 'spread', 'energy_j', 'exclusive', 'starts_with'),
+    *('id', 'stops', 'place', 'from', 'to', 'x', 'y', 'yaw', 'level'),
+    *('soft_deadline', 'deadline_in_s', 'not_before_in_s', *_COLUMNS),
 )
 _EXPORTED = frozenset({'task', 'state', 'attempt', 'submitted'})
 """Columns by which an export of `muster tasks --csv` is known."""
@@ -69,12 +66,12 @@ _NUMBER = re.compile(r'-?(?:0|[1-9]\d{0,14})(?:[.,]\d+)?')
 _CODE = re.compile(r'[\w-]*\d[\w-]*')
 _NAME = re.compile(r'parcel|(?:.*_)?(?:id|name)')
 """Parameters whose values are text, whatever they look like."""
+_SCALES = {'s': cells.DURATIONS, 'm': cells.LENGTHS, 'rad': cells.ANGLES, 'J': cells.ENERGIES}
 _UNITS = {
-    **dict.fromkeys(('duration', 'spread', 'deadline_in_s', 'not_before_in_s'), cells.DURATIONS),
-    **dict.fromkeys(('deadline', 'soft_deadline', 'not_before'), cells.DURATIONS),
+    **{column: _SCALES[one.unit] for column, one in _COLUMNS.items() if one.unit in _SCALES},
+    **dict.fromkeys(('soft_deadline', 'deadline_in_s', 'not_before_in_s'), cells.DURATIONS),
     **dict.fromkeys(('x', 'y'), cells.LENGTHS),
     'yaw': cells.ANGLES,
-    'energy_j': cells.ENERGIES,
 }
 _BETWEEN_STOPS = re.compile(r'\s*(?:->|[;|>\n→])\s*')
 
@@ -174,24 +171,24 @@ class Columns:
                 self.mistakes.append(f'the column {table.header.cells[index]!r} is there twice')
         self._scales: dict[int, float] = {}
         self.rows = self._without_total(self._without_units(table.rows))
+        kinds: dict[str | None, Callable[[str], Any]] = {
+            'text': str,
+            'flag': _truth,
+            'count': self._whole,
+            'amount': table.number,
+            'duration': table.duration,
+            'moment': self._time,
+            'json': _json_object,
+            'names': _LIST.split,
+        }
         self._readers: dict[str, tuple[str, Callable[[str], Any]]] = {
-            **{name: (name, str) for name in ('id', 'kind', 'robot')},
-            **{name: (name, self._whole) for name in ('priority', 'retries')},
+            **{column: (one.name, kinds[one.kind]) for column, one in _COLUMNS.items()},
             **{name: (name, self._deadline) for name in ('deadline', 'soft_deadline')},
-            **{name: (name, table.number) for name in ('late_cost', 'energy_j')},
-            **{name: (name, _truth) for name in ('deadline_is_soft', 'exclusive')},
             **{name: (name, self._time) for name in ('not_before', 'submitted')},
+            'id': ('id', str),
             'deadline_in_s': ('deadline_in_s', table.duration),
             'not_before_in_s': ('earliest_start_in_s', table.duration),
-            'spread': ('duration_spread_s', table.duration),
-            'starts_with': ('starts_with', _LIST.split),
-            'robots': ('robots_needed', self._whole),
-            'duration': ('duration_s', table.duration),
-            'capabilities': ('capabilities', lambda text: _LIST.split(text.lower())),
-            'after': ('predecessors', _LIST.split),
-            'critical': ('is_critical', _truth),
-            'interruptible': ('is_interruptible', _truth),
-            'parameters': ('parameters', _json_object),
+            'capability': ('capabilities', lambda text: _LIST.split(text.lower())),
         }
 
     def _without_units(self, rows: list[Row]) -> list[Row]:

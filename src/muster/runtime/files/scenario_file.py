@@ -58,6 +58,7 @@ from muster.core.types import (
 )
 from muster.runtime.faults.failures import INPUT_FAILURES, Failure, offences
 from muster.runtime.files.jobs.step_rules import StepRules
+from muster.runtime.files.jobs.task_settings import PLAIN, Amounts, with_task_fields
 from muster.runtime.files.local_time import site_file
 from muster.runtime.files.moments import UNIX_TIMES
 from muster.runtime.files.robots.battery_traits import (
@@ -67,7 +68,7 @@ from muster.runtime.files.robots.battery_traits import (
 from muster.runtime.files.robots.handling import Handling
 from muster.runtime.files.share import find_config
 from muster.runtime.files.site_entries import seconds_since_1970
-from muster.runtime.files.team_file import Amounts, Team, read_team
+from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Angle, Deadline, Time
@@ -150,6 +151,7 @@ class StepEntry(StepRules, Strict):
         )
 
 
+@with_task_fields(*PLAIN)
 class Arrival(_Timed):
     """A task that somebody asks for."""
 
@@ -165,34 +167,10 @@ class Arrival(_Timed):
     """Of a mission, in place of `stops`."""
     after: tuple[str, ...] = ()
     """Names of earlier tasks that must be done first."""
-    robot: str = ''
-    """The only robot that may do it."""
-    priority: int = Field(default=100, ge=0, le=255)
-    """0 (last) to 255 (first)."""
     deadline_s: Deadline = Field(default=0.0, ge=0)
     """[s] after its arrival; 0 = none."""
-    deadline_is_soft: bool = False
-    """The deadline may be missed, at `late_cost`."""
-    late_cost: float = Field(default=1.0, ge=0, allow_inf_nan=False)
-    """Cost in seconds of each second after a soft deadline; at most 1e6."""
-    duration_s: float = Field(default=0.0, ge=0)
-    """[s] Working time at the stops; 0 = the skill's default."""
-    duration_spread_s: float = Field(default=0.0, ge=0)
-    """[s] standard deviation of that work."""
-    capabilities: tuple[str, ...] = ()
-    """Required of each robot, in addition to the skill's."""
-    quantities: Amounts = Field(default_factory=dict)
-    """Minimum amounts required of each robot, such as `{payload_kg: 8}`."""
-    robots_needed: int = Field(default=1, ge=1, le=255)
-    """Size of the coalition."""
     roles: tuple[RoleEntry, ...] = ()
     """One per robot; none: all are alike."""
-    is_critical: bool = False
-    """A backup robot is designated."""
-    exclusive: bool = True
-    """False: needs no lease, and may be done twice."""
-    retries: int = Field(default=2, ge=0, le=255)
-    """Failed attempts that are retried."""
     parameters: dict[str, Any] = Field(default_factory=dict)
     """Handed to the skill, as JSON."""
     again_after_s: tuple[float, ...] = ()
@@ -211,25 +189,14 @@ class Arrival(_Timed):
             stops=tuple(stop_of(entry) for entry in self.stops),
             steps=tuple(one.step() for one in self.steps),
             predecessors=tuple((task_ids or {}).get(name) or name for name in self.after),
-            robot=self.robot,
-            priority=self.priority,
             deadline_s=now + self.deadline_s if self.deadline_s else 0.0,
-            deadline_is_soft=self.deadline_is_soft,
-            late_cost=self.late_cost,
-            duration_s=self.duration_s,
-            duration_spread_s=self.duration_spread_s,
-            capabilities=self.capabilities,
-            quantities=self.quantities,
-            robots_needed=self.robots_needed,
             roles=tuple(
                 Role(name=one.name, capabilities=one.capabilities, quantities=one.quantities)
                 for one in self.roles
             ),
-            is_critical=self.is_critical,
-            exclusive=self.exclusive,
-            retries=self.retries,
             parameters=json.dumps(self.parameters) if self.parameters else '',
             requester='scenario',
+            **{name: getattr(self, name) for name in PLAIN},
         )
 
 
@@ -552,12 +519,12 @@ def _task_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
     offences: list[str] = []
     earlier: set[str] = set()
     for index, task in enumerate(scenario.tasks):
-        where = f'tasks[{index}]'
+        where, spec = f'tasks[{index}]', task.spec(0.0)
         if task.kind != MISSION:
             offences += _skill_offences(task, where, team, world)
         if (task.kind == MISSION) != bool(task.steps) or (task.steps and task.stops):
             offences.append(f'{where} needs either stops, or steps and the kind {MISSION}')
-        offences += rule_flaws([one.step() for one in task.steps], f'{where}.steps')
+        offences += rule_flaws(spec.steps, f'{where}.steps')
         for number, step in enumerate(task.steps):
             offences += _step_offences(step, f'{where}.steps[{number}]', team, world)
         offences += [
@@ -566,19 +533,19 @@ def _task_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
             if name not in earlier
         ]
         earlier.add(task.name)
-        if task.robot and task.robot not in (names := [one.name for one in team.robots]):
-            offences.append(f'{where}.robot is {task.robot!r}, but robots are {", ".join(names)}')
-        if task.roles and len(task.roles) != task.robots_needed:
+        if spec.robot and spec.robot not in (names := [one.name for one in team.robots]):
+            offences.append(f'{where}.robot is {spec.robot!r}, but robots are {", ".join(names)}')
+        if task.roles and len(task.roles) != spec.robots_needed:
             offences.append(
                 f'tasks[{index}].roles has {len(task.roles)}, but robots_needed is '
-                f'{task.robots_needed}: give one for each robot, or none'
+                f'{spec.robots_needed}: give one for each robot, or none'
             )
-        if task.robots_needed > len(team.robots):
+        if spec.robots_needed > len(team.robots):
             offences.append(
-                f'tasks[{index}].robots_needed is {task.robots_needed}, but {team.team} has '
+                f'tasks[{index}].robots_needed is {spec.robots_needed}, but {team.team} has '
                 f'{len(team.robots)} robots'
             )
-        if task.deadline_is_soft and not task.deadline_s:
+        if spec.deadline_is_soft and not task.deadline_s:
             offences.append(f'tasks[{index}].deadline_is_soft is true, but it has no deadline_s')
     return offences
 

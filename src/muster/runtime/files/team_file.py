@@ -37,6 +37,7 @@ from muster.core.squads.sizes import SizeLimits
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
 from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.jobs.station_entry import StationEntry, station_mistakes
+from muster.runtime.files.jobs.task_settings import Amounts
 from muster.runtime.files.lane_delays import lane_delays
 from muster.runtime.files.member_entry import MemberEntry, RobotName, shared_addresses
 from muster.runtime.files.obstructions import blocked_lanes, blocked_places
@@ -49,8 +50,6 @@ from muster.runtime.files.world_file import World, read_stored_world, read_world
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml, with_lines
 from muster.runtime.files.yaml_values import Angle
 
-Amounts = dict[str, Annotated[float, Field(gt=0, allow_inf_nan=False)]]
-"""How much of what, such as payload_kg: 8."""
 FINITE = ConfigDict(allow_inf_nan=False)
 """Of models whose numbers are planned with: nothing can be worked out from what has no end."""
 

@@ -18,13 +18,12 @@ from pathlib import Path
 from typing import Any
 
 from muster.core.coordinator.requests.spelling import Names
+from muster.core.patches import DESCRIPTIVE
 from muster.core.types import CONFIRM, MISSION, ConfigurationError, Step, TaskSpec
+from muster.runtime.files.jobs.task_settings import PLAIN
 from muster.runtime.files.world_file import World
 
-ORDER_FIELDS = (
-    *('priority', 'deadline_is_soft', 'late_cost', 'duration_spread_s'),
-    *('capabilities', 'quantities', 'robots_needed', 'is_critical', 'exclusive', 'retries'),
-)
+ORDER_FIELDS = tuple(name for name in PLAIN if name not in DESCRIPTIVE)
 
 
 class Spelling:

@@ -18,6 +18,7 @@ from typing import Annotated, Any, Literal
 from pydantic import Field, model_validator
 
 from muster import __version__
+from muster.runtime.files.jobs.task_settings import with_task_fields
 from muster.runtime.files.limits import MAX_ITEMS
 from muster.runtime.files.share import find_config, is_file, share_folder
 from muster.runtime.files.team_file import FINITE, Team, read_team
@@ -51,6 +52,12 @@ HOPELESS_BACKLOG = 150
 """Tasks that must wait before a search ends a run early."""
 EARLIER_RELEASES = ('0.7.0', '0.6.0', '0.5.0', '0.4.0', '0.3.0', '0.2.0')
 """Whose results can still be reported."""
+_ORDER_KEYS_UP_TO_0_7 = (
+    *('name', 'after', 'at', 'kind', 'stops', 'steps', 'parameters', 'robot', 'roles', 'priority'),
+    *('deadline_s', 'deadline_is_soft', 'late_cost', 'duration_s', 'duration_spread_s', 'retries'),
+    *('capabilities', 'quantities', 'robots_needed', 'is_critical', 'exclusive'),
+)
+"""The keys of their results are digests of only these."""
 WARMUP = 0.2
 """Share of `duration_s` that is not measured, unless the file says otherwise."""
 DEFAULT_ROBOTS = 4
@@ -74,6 +81,7 @@ Configuration = dict[str, Any]
 """A value for each axis."""
 
 
+@with_task_fields('priority', 'deadline_is_soft', 'duration_s')
 class Rate(Strict):
     """Tasks of one kind that arrive at random (a Poisson process)."""
 
@@ -85,12 +93,8 @@ class Rate(Strict):
     """Mean number of arrivals."""
     places: tuple[str, ...] = ()
     """Names or kinds of places from which stops are drawn; left out, all but docks."""
-    priority: int = Field(default=100, ge=0, le=255)
     deadline_s: float = Field(default=0.0, ge=0)
     """[s] After its arrival; 0 for none."""
-    deadline_is_soft: bool = False
-    duration_s: float = Field(default=0.0, ge=0)
-    """[s] Of work at the stops; 0 for the skill's own."""
 
 
 class Workload(Strict):
@@ -369,7 +373,10 @@ class Plan:
         if self.slows_heartbeats and release != '0.2.0':
             fields['heartbeats'] = 'slow'
         world = _as_released(self.world) if release in ('0.2.0', '0.3.0') else self.world
-        return _digest([release, fields, world, self.team, self.health, self.orders])
+        orders = self.orders
+        if release in EARLIER_RELEASES:
+            orders = tuple({x: one[x] for x in _ORDER_KEYS_UP_TO_0_7} for one in orders)
+        return _digest([release, fields, world, self.team, self.health, orders])
 
 
 def _as_released(text: str) -> str:

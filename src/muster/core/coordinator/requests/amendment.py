@@ -23,7 +23,10 @@ from muster.core.patches import (
     patched,
     reason_if_stale,
 )
+from muster.core.task_fields import FIELDS
 from muster.core.types import HAND_OVER, Amend, Patch
+
+_FIXED = [name for name, one in FIELDS.items() if one.amending == 'refused']
 
 
 def as_amendment(patch: Patch, ledger: Ledger) -> Amend:
@@ -86,12 +89,14 @@ def reason_to_refuse_change(
             f'predecessors: {task.id} would have to be done before itself; leave out what waits '
             'for it'
         )
-    if set(request.spec.starts_with) != set(task.spec.starts_with):
-        return (
-            'starts_with: cannot be changed; cancel the task and submit another that sets out '
-            'with those'
-        )
+    for name in _FIXED:
+        if _unordered(getattr(request.spec, name)) != _unordered(getattr(task.spec, name)):
+            return f'{name}: cannot be changed; cancel the task and submit another'
     return _reason_of_company(request, ledger, skills, squads)
+
+
+def _unordered(value: object) -> object:
+    return set(value) if isinstance(value, tuple) else value
 
 
 def _reason_of_company(

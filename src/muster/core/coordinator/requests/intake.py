@@ -44,6 +44,7 @@ from muster.core.parameters import ACCEPTED_LEVELS, is_too_deep
 from muster.core.services.learning.types.corrections import STATED, Corrections
 from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.step_checks import NESTED_FOLLOW_UPS, has_follow_ups
+from muster.core.task_fields import FIELDS
 from muster.core.time_steps import EARLIEST_DATE, LATEST_DATE
 from muster.core.transfer.messages import file_flaw
 from muster.core.types import (
@@ -70,18 +71,8 @@ MAX_NOTE_BYTES = 640
 """The size limit for requests whose content every snapshot and every status repeats."""
 MAX_ID_LENGTH = 128
 MAX_WORLD_BYTES = 64_000_000
-SECONDS_AND_JOULES = (
-    'duration_s',
-    'duration_spread_s',
-    'energy_j',
-    'earliest_start_s',
-    'deadline_s',
-    'late_cost',
-)
-MOST = 1e12
-"""Of these: more is a mistake, such as a time in milliseconds."""
-MOST_LATE_COST = 1e6
-"""More would drown what everything else costs."""
+_NUMBERS = [x for x in FIELDS.values() if x.most and x.name != 'robots_needed']
+"""The team's size limits `robots_needed`, which `objections_to_company` checks."""
 _ENCODER = msgspec.msgpack.Encoder()
 _JSON_OBJECT = msgspec.json.Decoder(dict)
 
@@ -212,17 +203,18 @@ def _objections_to_work(
 
 
 def _numbers(spec: TaskSpec, now: float) -> Iterator[str]:
-    for name in SECONDS_AND_JOULES:
-        value = getattr(spec, name)
-        if not math.isfinite(value) or value < 0:
+    for field in _NUMBERS:
+        name, value = field.name, getattr(spec, field.name)
+        if field.least <= value <= field.most:
+            continue
+        if field.kind == 'count':
+            yield f'{name}: {value}, but must be within {field.least} to {field.most}'
+        elif not math.isfinite(value) or value < 0:
             yield f'{name}: {value}, but must be finite and not negative'
-        most = MOST_LATE_COST if name == 'late_cost' else MOST
-        if value > most:
-            yield f'{name}: {value:g}, but {most:g} is the most'
-    for name in ('priority', 'retries'):
-        value = getattr(spec, name)
-        if not 0 <= value <= 255:
-            yield f'{name}: {value}, but must be within 0 to 255'
+        elif value > field.most:
+            yield f'{name}: {value:g}, but {field.most:g} is the most'
+        else:
+            yield f'{name}: {value:g}, but {field.least:g} is the least'
     if spec.deadline_is_soft and not spec.deadline_s:
         yield 'deadline_is_soft: true, but there is no deadline; give deadline_s'
     if spec.deadline_s and not spec.deadline_is_soft and spec.deadline_s <= now:

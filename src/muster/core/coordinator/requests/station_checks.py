@@ -9,12 +9,13 @@ from collections.abc import Iterator, Mapping
 
 from muster.core.ledger.jobs.reports import no_such_station
 from muster.core.stations import StationConfig, members_of, steps_of, visits_of
+from muster.core.task_fields import STEP_LISTS
 from muster.core.types import Schedule, TaskSpec
 
 
 def station_flaws(spec: TaskSpec, stations: Mapping[str, StationConfig]) -> Iterator[str]:
     """Say why a task could never claim its stations."""
-    for field in ('steps', 'on_cancel', 'on_failure'):
+    for field in STEP_LISTS:
         for index, step in enumerate(getattr(spec, field)):
             if step.station and not members_of(step.station, stations):
                 yield f'{field}[{index}].station: {no_such_station(step.station, stations)}'
