@@ -90,6 +90,7 @@ ONCE_FAILED_WITH_ORDERS = {
     21124: 'the checker expected a load of unknown name to be told from those that were counted',
     21345: 'an order went on waiting for a load that another order had set down outside stations',
     21782: 'hands that went on opening when a person took control passed for a hand-over',
+    21963: 'the checker denied a wait for a confirmation that only the squad knew of',
 }
 
 

@@ -444,10 +444,14 @@ class Truth:
 
     def _of_orders(self) -> Iterator[tuple[Fact, str]]:
         ledger, duty = self.ledger, self.ledger.duty
+        # A squad knows first which step its robot has reached, and may have no leader above it.
+        squads = [x.coordinator.ledger for x in self.run.robots.values() if x.coordinator]
         for task in self.tasks.values():
-            steps = task.spec.steps[task.progress.step :] if task.progress else ()
-            if steps and steps[0].kind == CONFIRM:
-                yield Fact.UNCONFIRMED, task.id
+            copies = (one.tasks.get(task.id) for one in squads if ledger.is_of_units)
+            for one in (task, *(x for x in copies if x and x.is_held)):
+                steps = one.spec.steps[one.progress.step :] if one.progress else ()
+                if steps and steps[0].kind == CONFIRM:
+                    yield Fact.UNCONFIRMED, task.id
             if any(one.status == StepStatus.STARTED for one in task.spec.steps):
                 yield Fact.UNREPORTED, task.id
             if task.spec.earliest_start_s > self.run.node_time:
