@@ -19,11 +19,13 @@ from diagnostic_msgs.msg import DiagnosticArray
 from muster_msgs import msg as ros
 from muster_msgs.srv import ExplainTask
 from rclpy.node import Node
+from std_msgs.msg import String
 
 from muster.client.ros.ros_session import RosSession
 from muster.core.allocation.account import Account, Offer, encode_account
 from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.coordinator.base.views import (
+    Controls,
     DiskView,
     GroupView,
     ResourceView,
@@ -59,6 +61,7 @@ from muster.ros.base.conversions import (
 from muster.ros.base.diagnostics import resource_statuses, squad_status, trust_status
 from muster.ros.base.operator_messages import refusal_to_msg
 from muster.ros.base.requests import request_from_msg
+from muster.ros.base.state_topics import ToldControls
 from muster.ros.base.wait_extras import MARK
 
 ROBOTS = ('g1_1', 'g1_2')
@@ -96,6 +99,9 @@ class ScriptedPeer:
         publish = node.create_publisher
         self._team = publish(ros.TeamStatus, names.TEAM_STATUS, qos.STATE)
         self._array = publish(ros.TaskArray, names.TEAM_TASKS, qos.STATE)
+        self._controls = publish(String, names.TEAM_CONTROLS, qos.STATE)
+        told = ToldControls(TERM, 9, Controls(closed_lanes=(('door', 'hall'),)))
+        self._controls.publish(String(data=msgspec.json.encode(told).decode()))
         self._event = publish(ros.Event, names.TEAM_EVENTS, qos.EVENTS)
         self._refusal = publish(ros.RequestRefusal, names.TEAM_REFUSALS, qos.REQUESTS)
         self._response = publish(ros.TaskResponse, names.TASK_RESPONSES, qos.REQUESTS)
