@@ -64,7 +64,7 @@ READERS = {
     'training': (read_training, 'npz'),
     'backup': (lambda path: reading(path).__enter__(), 'backup'),
 }
-PARTS_OF_THOSE = {'bytes', 'limited', 'yaml', 'arrivals', 'trainings', 'stored_world'}
+PARTS_OF_THOSE = {'bytes', 'limited', 'yaml', 'arrivals', 'trainings', 'stored_world', 'named_map'}
 WITHOUT_LIMIT = {'graph', 'inputs', 'sample', 'samples', 'json', 'range'}
 """Models, their descriptions, their samples and their labels."""
 ARCHIVES = ('xlsx', 'npz', 'backup')
