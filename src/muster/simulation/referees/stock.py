@@ -93,6 +93,9 @@ class StockChecker(Checker):
                 self._unsensed.mistake(before)
             move = move._replace(before=None)  # The team has never counted it there.
         if move.how in ('person', 'fall', 'slip'):
+            row = self._run.ledger.loads.rows.get(move.name)
+            if row is not None and (row.location, row.holder) == (Location.STATION, before):
+                self._unsensed.grasp(move.name, before)  # A robot has reported that it fell there.
             self._unsensed.move(move.name, before, after)
             if before and move.name not in self._run.ledger.loads.rows:
                 self._unsensed.note_unlisted(move.name, before)
