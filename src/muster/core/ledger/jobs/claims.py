@@ -222,7 +222,9 @@ class ClaimTable:
         if not (self._follows_moves and task_id in self._visits[name]):
             return False
         job, is_younger = state.job_records.get(other), task_number(other) > task_number(task_id)
-        wait = job.wait if job and state.tasks[other].state is TaskState.PENDING else None
+        wait = job.wait if job else None  # Its robot may be the one that waits.
+        if wait and not state.all_have(Feature.KEPT_FACTS):
+            wait = wait if state.tasks[other].state is TaskState.PENDING else None
         return is_younger and wait is not None and (wait.blocked_by, wait.detail) == (name, IN_USE)
 
     def _candidates(self, task: Task, visit: Visit, earlier: Sequence[Visit]) -> list[str]:
