@@ -172,7 +172,8 @@ class Causes:
                 return {task.id, *(x for x in truth.tracks if spec.robot in ('', x))}
             case WaitKind.QUEUE:
                 ahead = named_in(wait.detail, truth.tasks) - {task.id}
-                return only_if(by in crew and (ahead or truth.held(by, Fact.AT_WORK)), by, *ahead)
+                is_busy = truth.held(by, Fact.AT_WORK) or by in truth.ledger.duty.crossings
+                return only_if(by in crew and (ahead or is_busy), by, *ahead)
             case WaitKind.DOCK:
                 return only_if({*by.split(', ')} <= {*truth.world.docks()}, *crew)
             case WaitKind.TOOL:
