@@ -484,6 +484,7 @@ class SkillExecutor:
     def _stated_wait(self, step: SkillStep, situation: Situation) -> Wait | None:
         """What the body waits for. A queue for a zone explains a lack of floor."""
         is_idle = self.execution is None and self._return.walk is None
+        is_idle &= situation.source is not Source.RETREAT
         if is_idle or (self._parts.building.is_riding and step.wait is None):
             self._standstill.cause = None
             return None

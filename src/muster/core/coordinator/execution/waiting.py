@@ -74,6 +74,7 @@ class Waiting:
         if running is None:
             errands = self._errands() if self._state.report.is_fit else {}
             held_up = self._between_attempts(errands) if errands or self._failed else None
+            held_up = (self.body.wait if self.body.whereabouts.is_retreating else None) or held_up
             is_stalled = held_up is not None or not TO_ANY_SPOT.isdisjoint(errands)
             is_stalled |= self._state.control.is_taken
             self._headway.since = min(self._headway.since, now.work) if is_stalled else math.inf

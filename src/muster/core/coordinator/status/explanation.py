@@ -245,6 +245,8 @@ def _queues(ledger: LedgerState, task: Task) -> Iterator[Wait]:
         promised = (one for one in held if robot in one.ready and one.id != task.id)
         if ahead := [*dict.fromkeys(one.id for one in (*running, *promised, *planned))]:
             yield Wait(WaitKind.QUEUE, robot, _all_of(ahead))
+        elif crossing := ledger.duty.crossings.get(robot):
+            yield Wait(WaitKind.QUEUE, robot, f'its way through {crossing.area}')
         if (tools := ledger.reservation_of(robot, TOOL)) and tools.is_waiting and not ahead:
             yield Wait(WaitKind.TOOL, ', '.join(tools.names))
         if dock := ledger.reservation_of(robot, DOCK):
