@@ -103,3 +103,24 @@ def test_filters_take_the_spellings_of_a_submission_and_drop_none(call):
     call('POST', '/tasks', TASK | {'robot': 'r1'})
     assert len(call('GET', '/tasks?robot=R1&state=Pending').json()['tasks']) == 1
     assert problem(call('GET', '/tasks?label=a=1&label=a=2')) == (400, 'invalid-request')
+
+
+@pytest.mark.parametrize(('kind', 'times'), [('jobs', {}), ('schedules', {'every_s': 3600})])
+def test_a_job_or_schedule_is_replaced_only_at_the_revision_that_was_read(call, kind, times):
+    def put(priority, revision='*'):
+        body = {'task': TASK | {'priority': priority}, **times}
+        return call('PUT', f'/{kind}/round', body, headers={'If-Match': revision})
+
+    def read():
+        (one,) = call('GET', f'/{kind}').json()[kind]
+        return one['task']['priority'], one['revision']
+
+    assert put(1).ok
+    _, first = read()
+    assert put(2, first).ok
+    assert problem(put(3, first)) == (412, 'precondition-failed')
+    priority, second = read()
+    assert priority == 2
+    assert call('DELETE', f'/{kind}/round').ok
+    assert put(4, second).status_code == 412
+    assert call('GET', f'/{kind}').json()[kind] == []

@@ -639,7 +639,7 @@ def test_a_schedule_is_added_listed_and_removed(page: Any, stage: PageStage) -> 
     show.team.schedules = (ScheduleStatus(schedule=schedule, next_at=show.team.now + 60),)
     show.go_on()
     expect(page.locator('.schedule')).to_contain_text('0 6 * * 1-5 (Europe/Berlin) · next in 60 s')
-    page.locator('.schedule').get_by_role('button').click()
+    page.locator('.schedule').get_by_role('button', name='Remove').click()
     with page.expect_response('**/requests'):
         page.locator('#confirm .primary').click()
     removal = stage.contact.asked[-1]

@@ -285,3 +285,74 @@ def test_a_real_fall_is_shown_at_both_sizes_also_under_a_stop(serve: Serve) -> N
         for page in pages:
             expect(page.locator('.banner[data-kind=stop]:not(.unconfirmed)')).to_be_in_viewport()
             expect(page.locator('.banner[data-kind=fall]:not(.stale)')).to_be_in_viewport()
+
+
+@pytest.mark.soak
+def test_two_operators_edit_the_same_work(serve):
+    with open_browser() as browser, serve(0) as address:
+        expect.set_options(timeout=PATIENCE_MS)
+        anna = browser.new_page(viewport={'width': 1280, 'height': 720})
+        anna.goto(address)
+        expect(anna.locator('#team-leader')).to_have_text(re.compile('leads'))
+        phone = {'viewport': {'width': 390, 'height': 844}}
+        ben = browser.new_page(storage_state=anna.context.storage_state(), **phone)
+        ben.goto(urljoin(address, '/'))
+
+        def press(page, *names):
+            for name in names:
+                page.get_by_role('button', name=name, exact=True).last.click()
+
+        def read(path):
+            url = urljoin(address, f'api/v1/{path}')
+            return anna.request.get(url, headers={'Muster-Dashboard': '1'}).json()
+
+        def picture(page, name):
+            if folder := os.environ.get('MUSTER_PICTURES'):
+                page.screenshot(path=Path(folder) / f'{name}.png')
+
+        press(anna, 'New task')
+        anna.select_option('select[name=kind]', 'mission')
+        anna.get_by_label('Stop 1').fill('west')
+        anna.get_by_text('More settings').click()
+        anna.get_by_label('Retries').fill('5')
+        anna.get_by_label('Starts after').fill('3600')
+        anna.get_by_text('Save as a job').click()
+        anna.get_by_label('Job name').fill('round')
+        press(anna, 'Save')
+        anna.get_by_label('Repeat').select_option('every')
+        anna.get_by_label('Schedule name').fill('hourly')
+        press(anna, 'Ask the team')
+        expect(anna.locator('.composer')).to_be_hidden()
+
+        for row, listed in (('.job', 'jobs'), ('.schedule', 'schedules')):
+            for page, place in ((anna, 'east'), (ben, 'middle')):
+                open_tab(page, 'schedules')
+                page.locator(row).get_by_role('button', name='Edit').click()
+                page.get_by_label('Stop 1').fill(place)
+            press(anna, 'Save changes')
+            expect(ben.locator('.kept')).to_be_visible()
+            press(ben, 'Save changes')
+            expect(ben.locator('.message.refused').last).to_contain_text(row[1:])
+            picture(ben, f'conflict_{listed}')
+            expect(ben.get_by_label('Stop 1')).to_have_value('middle')
+            press(ben, 'Discard my draft')
+            expect(ben.get_by_label('Stop 1')).to_have_value('east')
+            press(ben, 'Close')
+            task = read(listed)[listed][0]['task']
+            assert (task['retries'], task['steps'][0]['stops']) == (5, ['east'])
+        picture(anna, 'saved_work')
+
+        anna.locator('.job').get_by_role('button', name='Start').click()
+        anna.get_by_role('button', name='Ask the team').dblclick()
+        anna.locator('#details').get_by_role('button', name='Edit').click()
+        anna.get_by_label('Stop 1').fill('middle')
+        anna.get_by_label('Labels').fill('order=7')
+        anna.get_by_label('Earliest start').fill('')
+        picture(anna, 'amendment')
+        press(anna, 'Save changes')
+        if anna.locator('#confirm[open]').is_visible():
+            press(anna, 'Change it')
+        expect(anna.locator('#details .facts')).to_contain_text(re.compile('done', re.IGNORECASE))
+        (task,) = read('tasks')['tasks']
+        assert task['spec']['labels'] == {'order': '7'} and task['spec']['retries'] == 5
+        assert task['spec']['steps'][0]['stops'] == ['middle']

@@ -86,9 +86,9 @@ def _operation(route: Route) -> Schema:
         )
     if route.result in (SiteChange, SiteFile):
         statuses |= {404}
-    if route.method == 'PATCH':
+    if route.takes_revision:
         statuses |= {412}
-        described = "The task's `revision` or ETag: the change is refused if it has another."
+        described = 'The `revision` that was read: the change is refused if it has another.'
         parameters.append(_header(MATCH_HEADER, described, {'type': 'string'}))
     operation: Schema = {
         'operationId': route.handler.__name__,

@@ -85,6 +85,11 @@ class Route:
     is_urgent: bool
     """No rate limit applies."""
 
+    @property
+    def takes_revision(self) -> bool:
+        """Whether `If-Match` can guard it."""
+        return self.body in (models.AmendmentModel, models.RecurrenceModel, models.JobModel)
+
 
 ROUTES: list[Route] = []
 Handler = Callable[[Call], Awaitable[Any]]
@@ -273,7 +278,7 @@ async def list_schedules(call: Call) -> wire.Schedules:
 @_request('PUT', '/schedules/{name}', models.RecurrenceModel)
 async def set_schedule(call: Call, key: str) -> Request:
     """Add or replace a recurring task."""
-    return types.SetSchedule(key, call.body.named(call.path['name']))
+    return types.SetSchedule(key, call.body.named(call.path['name']), call.if_match)
 
 
 @_route('GET', '/loads', wire.Loads)
@@ -291,7 +296,7 @@ async def list_jobs(call: Call) -> wire.Jobs:
 @_request('PUT', '/jobs/{name}', models.JobModel)
 async def save_job(call: Call, key: str) -> Request:
     """Keep a task or mission under a name. No task is made."""
-    return types.SaveJob(key, call.path['name'], call.body.task.to_spec(0.0))
+    return types.SaveJob(key, call.path['name'], call.body.task.to_spec(0.0), call.if_match)
 
 
 # Models

@@ -189,10 +189,10 @@ def _if_match(request: web.Request, route: Route) -> tuple[str, ...]:
     tags = [tag.strip() for header in given for tag in header.split(',')]
     if not tags or '*' in tags or route.method == 'GET':
         return ()
-    if route.method != 'PATCH':
-        raise ProblemError('invalid-request', f'only PATCH takes {MATCH_HEADER}; leave it out')
+    if not route.takes_revision:
+        raise ProblemError('invalid-request', f'this takes no {MATCH_HEADER}; leave it out')
     if not all(re.fullmatch(r'(W/)?"?[!#-~]{1,64}"?', tag) for tag in tags):
-        raise ProblemError('invalid-request', f'{MATCH_HEADER} must be the ETag of the task')
+        raise ProblemError('invalid-request', f'{MATCH_HEADER} must be a `revision` or ETag')
     return tuple(tag.strip('"') for tag in tags)
 
 

@@ -25,6 +25,7 @@ from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
 from muster.core.parameters import is_too_deep
+from muster.core.patches import revision_of, revision_of_schedule
 from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import StationStatus
 from muster.core.task_fields import MOMENTS, STEP_LISTS
@@ -133,6 +134,7 @@ class ScheduleRecord(msgspec.Struct, frozen=True, kw_only=True):
     tasks_made: int
     skips_if_open: bool = False
     whenever: str | None = None
+    revision: str = ''
 
 
 class Schedules(msgspec.Struct, frozen=True):
@@ -146,6 +148,7 @@ class JobRecord(msgspec.Struct, frozen=True):
 
     name: str
     task: Work
+    revision: str = ''
 
 
 class Loads(msgspec.Struct, frozen=True):
@@ -289,6 +292,7 @@ def record_of_schedule(status: ScheduleStatus) -> ScheduleRecord:
         next_at=status.next_at,
         last_task=status.last_task,
         tasks_made=status.tasks_made,
+        revision=revision_of_schedule(one),
     )
 
 
@@ -314,7 +318,7 @@ def schedule_of_record(record: ScheduleRecord) -> ScheduleStatus:
 
 def record_of_job(job: SavedJob) -> JobRecord:
     """A saved job as the API shows it."""
-    return JobRecord(job.name, _work(job.spec, '_in_s'))
+    return JobRecord(job.name, _work(job.spec, '_in_s'), revision_of(job.spec))
 
 
 def job_of_record(record: JobRecord) -> SavedJob:

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from muster.core.missions import RULES, as_asked, asked_stops, from_step
 from muster.core.task_fields import FIELDS, STEP_LISTS
-from muster.core.types import UNREADABLE, Patch, RequestId, Step, TaskId, TaskSpec
+from muster.core.types import UNREADABLE, Patch, RequestId, Schedule, Step, TaskId, TaskSpec
 
 CHANGEABLE = frozenset(FIELDS)
 DESCRIPTIVE = frozenset(name for name, one in FIELDS.items() if one.amending == 'describes')
@@ -52,17 +52,24 @@ def patched(old: TaskSpec, new: TaskSpec, fields: Sequence[str], keeps_labels: b
 
 def differences(old: TaskSpec, new: TaskSpec) -> set[str]:
     """The names of the fields that differ, without those that the ledger derives."""
-    old, new = _as_asked(old), _as_asked(new)
+    old, new = as_submitted(old), as_submitted(new)
     return {name for name in CHANGEABLE if getattr(old, name) != getattr(new, name)}
 
 
 def revision_of(spec: TaskSpec) -> str:
     """A digest of what is asked for. It is the same in the ledger and in every client, and does
     not change as the work goes on."""
-    fields = _canonical(_as_asked(spec))
+    fields = _canonical(as_submitted(spec))
     for name in STEP_LISTS:
         fields[name] = [_canonical(step) for step in fields[name]]
     return hashlib.blake2b(_ENCODER.encode(fields), digest_size=8).hexdigest()
+
+
+def revision_of_schedule(schedule: Schedule) -> str:
+    """A digest of a schedule's times and task."""
+    fields = msgspec.to_builtins(replace(schedule, spec=NO_FIELDS))
+    data = _ENCODER.encode((fields, revision_of(schedule.spec)))
+    return hashlib.blake2b(data, digest_size=8).hexdigest()
 
 
 def reason_if_stale(task_id: TaskId, spec: TaskSpec, if_match: Sequence[str]) -> str:
@@ -75,7 +82,8 @@ def reason_if_stale(task_id: TaskId, spec: TaskSpec, if_match: Sequence[str]) ->
     )
 
 
-def _as_asked(spec: TaskSpec) -> TaskSpec:
+def as_submitted(spec: TaskSpec) -> TaskSpec:
+    """A task without what the ledger has added to it."""
     steps, stops = tuple(map(as_asked, spec.steps)), asked_stops(spec.stops)
     return from_step(replace(spec, steps=steps, stops=stops), 0)
 

@@ -907,11 +907,13 @@ class Interrupt(msgspec.Struct, frozen=True, tag='interrupt'):
     is_interrupted: bool = True
 
 
-class SetSchedule(msgspec.Struct, frozen=True, tag='set_schedule'):
+class SetSchedule(msgspec.Struct, frozen=True, tag='set_schedule', omit_defaults=True):
     """Add a schedule, or replace the one of its name."""
 
     request_id: RequestId
     schedule: Schedule
+    if_match: tuple[str, ...] = ()
+    """It is refused unless the schedule exists and has one of these revisions; empty: any."""
 
 
 class RemoveSchedule(msgspec.Struct, frozen=True, tag='remove_schedule'):
@@ -928,12 +930,14 @@ class SavedJob(msgspec.Struct, frozen=True):
     spec: TaskSpec
 
 
-class SaveJob(msgspec.Struct, frozen=True, tag='save_job'):
+class SaveJob(msgspec.Struct, frozen=True, tag='save_job', omit_defaults=True):
     """Keep a task or mission under a name, or replace the one of that name. No task is made."""
 
     request_id: RequestId
     name: str
     spec: TaskSpec
+    if_match: tuple[str, ...] = ()
+    """It is refused unless the job exists and has one of these revisions; empty: any."""
 
 
 class RemoveJob(msgspec.Struct, frozen=True, tag='remove_job'):

@@ -13,8 +13,9 @@ from muster.core.coordinator.requests.site_change import review
 from muster.core.floor.messages import Hold, Strip
 from muster.core.ledger.commands import SetLane
 from muster.core.ledger.loads.table import LoadRow, LoadTable, Location
+from muster.core.stations import Station, StationConfig
 from muster.core.transfer.messages import describe_bytes
-from muster.core.types import ApplySite, Cargo, Stop
+from muster.core.types import ApplySite, Cargo, SavedJob, Stop, TaskSpec
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
@@ -98,3 +99,21 @@ def test_an_edit_may_not_cut_off_a_robot():
     stage = Stage()
     stage.ledger.floor['a'] = Hold(1, (Strip.of('', [0j]),))
     assert 'a stands at (0.0, 0.0)' in refusal(stage, row(without=['p1 p2']))
+
+
+def test_a_saved_job_keeps_its_places():
+    stage = Stage()
+    stage.ledger.jobs = (SavedJob('round', TaskSpec(kind='go_to', stops=(Stop(place='p4'),))),)
+    assert 'round' in refusal(stage, row(XS[:4]))
+    assert refusal(stage, row((0, 3, 6, 9, 13))) == ''
+
+
+@pytest.mark.parametrize(
+    ('loads', 'is_reported', 'x', 'is_refused'),
+    [(1, False, 4, True), (0, False, 4, False), (1, False, 3.1, False), (1, True, 4, False)],
+)
+def test_a_slot_is_not_moved_away_from_its_load(loads, is_reported, x, is_refused):
+    stage, config = Stage(), StationConfig(is_reported=is_reported)
+    stage.ledger.stations['p1'] = Station(config=config, available=loads, loads=('tote',) * loads)
+    answer = refusal(stage, row((0, x, 6, 9, 12)))
+    assert ('p1' in answer and 'tote' in answer) if is_refused else answer == ''

@@ -246,10 +246,11 @@ class InterruptTask(msgspec.Struct, frozen=True, tag='interrupt'):
     at: float
 
 
-class SetSchedule(msgspec.Struct, frozen=True, tag='set_schedule'):
+class SetSchedule(msgspec.Struct, frozen=True, tag='set_schedule', omit_defaults=True):
     request_id: RequestId
     schedule: Schedule
     at: float
+    if_match: tuple[str, ...] = ()
 
 
 class RemoveSchedule(msgspec.Struct, frozen=True, tag='remove_schedule'):

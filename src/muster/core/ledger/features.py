@@ -107,6 +107,8 @@ class Feature(enum.IntFlag):
     `LedgerState.containers`."""
     KEPT_DATES = enum.auto()
     """A deadline that was given as a date stays, even if a correction of team time passes it."""
+    REVISIONS = enum.auto()
+    """`SaveJob.if_match` and `SetSchedule.if_match`."""
 
 
 _ALL = sum(Feature)

@@ -43,6 +43,7 @@ from muster.core.ledger.section import (
 )
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
 from muster.core.ledger.task_index import SCHEDULE as SCHEDULE
+from muster.core.patches import revision_of, revision_of_schedule
 from muster.core.site.renames import renamed_spec
 from muster.core.time_steps import DAY_S, EARLIEST_DATE, MOMENTS, Stated, TimeStep
 from muster.core.types import RemoveJob, SavedJob, SaveJob
@@ -57,6 +58,10 @@ def set_schedule(state: LedgerState, command: SetSchedule) -> Applied:
     """Add or replace a schedule. One whose times stay the same keeps its rhythm."""
     new = command.schedule
     entry = state.schedules.get(new.name)
+    if command.if_match:
+        revision = revision_of_schedule(entry.schedule) if entry else ''
+        if revision not in command.if_match:
+            return _outdated(state, command.request_id, f'the schedule {new.name}', revision)
     if entry is None:
         if len(state.schedules) >= MOST_SCHEDULES:
             reason = f'the team has {MOST_SCHEDULES:,} schedules, which is the most; remove one'
@@ -69,6 +74,13 @@ def set_schedule(state: LedgerState, command: SetSchedule) -> Applied:
     state.schedules[new.name] = msgspec.structs.replace(entry, schedule=new, failures=0)
     change = Change('schedule_set', detail=new.name, data={SCHEDULE: new.name})
     return accept(state, command.request_id, '', change)
+
+
+def _outdated(state: LedgerState, request_id: str, what: str, revision: str) -> Applied:
+    """Refuse a change of a version that is gone. `revision` is the present one, if any."""
+    how = 'changed; open it again, and repeat your change' if revision else 'removed; add it anew'
+    reason = f'{what} has meanwhile been {how}'
+    return reject(state, request_id, reason, code=refusals.REVISION_CHANGED)
 
 
 def remove_schedule(state: LedgerState, command: RemoveSchedule) -> Applied:
@@ -130,6 +142,10 @@ def count_failures(state: LedgerState, result: Applied) -> None:
 @rule.register(SaveJob)
 def save_job(request: SaveJob, state: LedgerState, at: float) -> Applied:
     """Add or replace a saved job."""
+    if request.if_match:
+        revision = next((revision_of(x.spec) for x in state.jobs if x.name == request.name), '')
+        if revision not in request.if_match:
+            return _outdated(state, request.request_id, f'the job {request.name}', revision)
     others = [one for one in state.jobs if one.name != request.name]
     if len(others) >= MOST_JOBS:
         reason = f'the team has {MOST_JOBS} saved jobs, which is the most; remove one'

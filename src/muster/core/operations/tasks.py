@@ -8,11 +8,13 @@ from __future__ import annotations
 from functools import partial
 
 from muster.core import types
+from muster.core.ledger.features import Feature
 from muster.core.operations.row import Cli, Http, Operation, Role
 from muster.core.operations.stations import VALUES_OPTION, values_flaw
 
 _row = partial(Operation, role=Role.DISPATCHER)
 _work = partial(_row, check=lambda request, team: team.check_work(request))
+_saved = partial(_work, feature=lambda request: Feature.REVISIONS if request.if_match else 0)
 _interrupt = partial(_row, request=types.Interrupt, command='InterruptTask')
 
 ROWS = (
@@ -126,7 +128,7 @@ ROWS = (
             'interrupt --resume', '{task} resumed', 'Resume an interrupted task.', 'task resume'
         ),
     ),
-    _work(
+    _saved(
         'set_schedule',
         types.SetSchedule,
         command='SetSchedule',
@@ -145,7 +147,7 @@ ROWS = (
             'Remove a schedule. Tasks that it has already created are kept.',
         ),
     ),
-    _work(
+    _saved(
         'save_job',
         types.SaveJob,
     ),

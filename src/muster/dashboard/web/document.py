@@ -29,6 +29,7 @@
     walked     where each robot has been lately
     charge     of each robot's battery, every CHARGE_S
     traffic    throughput and waiting of the last hour, see `Traffic`
+    task_settings  what the forms for work are built from
 
 Parts that have not changed stay the same objects, so that taking differences is cheap.
 """
@@ -56,6 +57,7 @@ from muster.core.ledger.task import Task
 from muster.core.services.rollout.status import Models
 from muster.core.services.rollout.types.orders import LadderStatus
 from muster.core.site.roadmap import lane
+from muster.core.task_fields import SETTINGS
 from muster.core.types import (
     Blocker,
     Pose2D,
@@ -86,6 +88,7 @@ from muster.dashboard.web.rows import (
     point_of,
     robot_row,
     schedule_row,
+    setting_row,
     task_row,
     team_row,
     vehicle_row,
@@ -109,6 +112,7 @@ PASSED_M = 0.4
 """[m] within which a robot has come to a point of its way."""
 STOPS_AHEAD = 16
 """Of one task, for which the way is shown."""
+_SETTINGS = [*map(setting_row, SETTINGS)]
 _CHARGING = 'charge@'
 """Begins the id of what a robot does at the dock that it ends with."""
 
@@ -344,6 +348,7 @@ class TeamDocument:
             'walked': {name: self._walked[name].shown() for name in robots},
             'charge': {name: self._charge[name].shown() for name in robots},
             'traffic': traffic,
+            'task_settings': _SETTINGS,
         }
 
     def _mark_areas(self) -> None:

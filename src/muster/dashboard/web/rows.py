@@ -27,8 +27,10 @@ from muster.core.coordinator.base.views import (
 from muster.core.ledger.missions import awaits_confirmation, steps_done
 from muster.core.ledger.task import Task
 from muster.core.loads import DROP, HANDLING, PICK, named_load
+from muster.core.patches import revision_of, revision_of_schedule
 from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.stations import steps_of
+from muster.core.task_fields import TaskField
 from muster.core.types import (
     Pose2D,
     SavedJob,
@@ -54,6 +56,7 @@ _OF_INCIDENT = (
     *('id', 'title', 'priority', 'subject', 'subject_kind', 'place', 'since', 'next_step'),
     *('view_of', 'is_acknowledged', 'is_stale'),
 )
+_OF_SETTING = ('name', 'key', 'kind', 'help', 'unit', 'least', 'most', 'refers_to', 'amending')
 _ALERT_SEVERITY = (Severity.INFO, Severity.WARNING, Severity.ERROR)
 """By the level of the alert."""
 
@@ -268,6 +271,12 @@ def _delivery(task: Task) -> Document:
     return {'loads': [*names], 'stops': [_stop(moves[0].stops[0]), _stop(moves[-1].stops[-1])]}
 
 
+def setting_row(setting: TaskField) -> Document:
+    """What a form needs of one setting of a task."""
+    initial = msgspec.to_builtins(setting.default)
+    return {name: getattr(setting, name) for name in _OF_SETTING} | {'initial': initial}
+
+
 def schedule_row(status: ScheduleStatus) -> Document:
     """A recurring task."""
     schedule = status.schedule
@@ -281,13 +290,15 @@ def schedule_row(status: ScheduleStatus) -> Document:
         'next': round(status.next_at, 1),
         'last_task': status.last_task,
         'made': status.tasks_made,
+        'schedule': msgspec.json.encode(schedule).decode(),
+        'revision': revision_of_schedule(schedule),
     }
 
 
 def job_row(job: SavedJob) -> Document:
     """A saved job. Its specification is text, because a merge patch cannot carry a null."""
     spec = msgspec.json.encode(job.spec).decode()
-    return {'name': job.name, **_work(job.spec), 'spec': spec}
+    return {'name': job.name, **_work(job.spec), 'spec': spec, 'revision': revision_of(job.spec)}
 
 
 def _step(step: Step) -> Document:

@@ -19,6 +19,7 @@ from aiohttp import WSMsgType, web
 from muster.api.pace import Pace
 from muster.api.problems import ProblemError
 from muster.api.tokens import Tokens
+from muster.core.patches import as_submitted, revision_of
 from muster.core.types import MusterError
 from muster.dashboard.metrics import CONTENT_TYPE
 from muster.dashboard.web.access import (
@@ -201,9 +202,8 @@ class _Server:
         task_id = request.match_info['id']
         team = self._contact.transport
         task = await team.task(task_id, 0.0)
-        return answer(
-            {'spec': task.amended or task.spec, 'explanation': await team.explain(task_id)}
-        )
+        spec, explanation = as_submitted(task.amended or task.spec), await team.explain(task_id)
+        return answer({'spec': spec, 'revision': revision_of(spec), 'explanation': explanation})
 
     async def close(self, app: web.Application) -> None:
         await asyncio.gather(*(socket.close(code=1001) for socket in self._sockets))

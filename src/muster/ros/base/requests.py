@@ -166,6 +166,8 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
     form = FORMS.get(operation_of(request).name)
     if isinstance(request, Confirm) and request != Confirm(request.request_id, request.task_id):
         form = None  # The constant's form has no fields for the step and its outcome.
+    if isinstance(request, SetSchedule) and request.if_match:
+        form = None  # Nor for a revision.
     message = ros.TaskRequest(request_id=text_to_msg(request.request_id))
     message.operation = getattr(ros.TaskRequest, form.constant) if form else ros.TaskRequest.TAGGED
     if form is None or isinstance(request, ApplySite):

@@ -1,8 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Checks a new version of the site against open tasks, schedules, closed lanes and where robots
-stand, and gives requests the present names of places."""
+"""Checks a new version of the site against open tasks, schedules, saved jobs, closed lanes and
+where robots stand, and gives requests the present names of places."""
 
 from __future__ import annotations
 
@@ -112,6 +112,9 @@ def _conflicts(
     for name, entry in ledger.schedules.items():
         if found := flaw(entry.schedule.spec):
             yield f'schedule {name}: {found}; change or remove it first'
+    for job in ledger.jobs:
+        if found := flaw(job.spec):
+            yield f'saved job {job.name}: {found}; change or remove it first'
     for name, station in ledger.station_configs().items():
         if name not in new.roadmap.places:
             yield f'{name} is a station; keep that place, or first remove it from the team file'

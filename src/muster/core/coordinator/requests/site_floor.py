@@ -24,6 +24,8 @@ from muster.core.types import TEAM, Pose2D, TaskSpec, separation
 
 SAME_FLOOR_M = 0.25
 """[m] within which two positions are the same piece of floor."""
+MOST_LOADS = 4
+"""Of one station, that a conflict names."""
 
 
 class _Places:
@@ -77,6 +79,7 @@ class FloorChange:
                     f'{_where(self._old.roadmap.places[name])}; keep the names of places, or '
                     f'first {remedy}'
                 )
+        yield from self._moved_stock(ledger)
         yield from self._moved_rules()
         former = ledger.duty.sites.former_names if ledger.duty.sites is not None else {}
         users = {x: 'a dock' for x in self._old.docks if self._name(x) in self._new.docks}
@@ -84,6 +87,19 @@ class FloorChange:
         users |= dict.fromkeys(ledger.station_configs(), 'a station')
         users |= {name: f'used by {user}' for name, (user, _) in uses.items()}
         yield from self._cut_off(users, robots_at)
+
+    def _moved_stock(self, ledger: Ledger) -> Iterator[str]:
+        """Find the stations that would be moved away from their loads. Equipment that reports
+        its loads has them wherever it stands."""
+        for name, station in ledger.stations.items():
+            was, now = self._old.roadmap.places.get(name), self._new.roadmap.places.get(name)
+            holds = station.available and not station.config.is_reported
+            if holds and was and now and not _is_same(was, now):
+                loads = ', '.join(station.loads[:MOST_LOADS]) or 'a load'
+                yield (
+                    f'{name} holds {loads} at {_where(was)}, and would move to {_where(now)}; '
+                    f'first empty it, and report that with `muster station set {name}`'
+                )
 
     def _name(self, place: str) -> str:
         return self._renames.get(place, place)
@@ -149,6 +165,9 @@ def _uses(ledger: Ledger) -> Iterator[tuple[str, tuple[str, str]]]:
     for name, entry in ledger.schedules.items():
         for place in _places(entry.schedule.spec):
             yield place, (f'schedule {name}', 'remove that schedule')
+    for job in ledger.jobs:
+        for place in _places(job.spec):
+            yield place, (f'saved job {job.name}', 'remove that job')
     for task in ledger.open_tasks():
         for place in _places(task.amended or task.spec) if task.spec.requester != TEAM else ():
             yield place, (task.id, 'wait for the end of that task or cancel it')

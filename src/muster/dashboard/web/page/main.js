@@ -85,6 +85,7 @@ pause(team, steering);
 evacuation(team, steering);
 theme(byId('theme'), () => map.repaint());
 byId('new-task').addEventListener('click', write);
+byId('close-lane').addEventListener('click', () => choose({ kind: 'closures', id: '' }));
 editFile.addEventListener('click', () => {
   panel.show('site');
   site.chooseFile();
@@ -109,7 +110,7 @@ connect({
       steering.who = message.who;
       editFile.hidden = Boolean(steering.mayNot);
       identity.show(message.who, message.may_not_view);
-      for (const id of ['new-task', 'go-on', 'pause', 'resume', 'evacuate', 'end-evacuation']) {
+      for (const id of ['new-task', 'close-lane', 'go-on', 'pause', 'resume', 'evacuate', 'end-evacuation']) {
         byId(id).disabled = Boolean(steering.mayNot);
       }
       byId('stop-all').disabled = Boolean(message.may_not_stop);

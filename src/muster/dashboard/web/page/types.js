@@ -84,8 +84,13 @@
  * @property {number} next 0: never
  * @property {string} last_task
  * @property {number} made
+ * @property {string} schedule all of it, as JSON
+ * @property {string} revision
  *
- * @typedef {{name: string, kind: string, stops: Stop[], spec: string}} Job a saved one; `spec` is JSON
+ * @typedef {{name: string, kind: string, stops: Stop[], spec: string, revision: string}} Job a saved one; `spec` is JSON
+ *
+ * @typedef {{name: string, key: string, kind: string, help: string, unit: string, least: number, most: number,
+ *   refers_to: string, amending: string, initial: any}} TaskSetting see `muster.core.task_fields`
  *
  * @typedef {{at: Point, size: number, is_seen?: boolean}} Parcel
  *
@@ -295,6 +300,7 @@
  * @property {{state: 'waiting' | 'nobody' | 'silent' | 'leaderless' | 'led', advice?: string,
  *   switch_on?: string[], silent_s?: number}} sight
  * @property {Banner[]} banners
+ * @property {TaskSetting[]} task_settings
  * @property {Incident[]} incidents
  * @property {Leadership} team
  * @property {Floor} floor
@@ -324,7 +330,9 @@
  * @property {Traffic} traffic
  * @property {Record<string, {what: string, needs_duration: boolean}>} failures that a simulator offers
  *
- * @typedef {{kind: 'task' | 'robot' | 'squad' | 'place' | 'lane' | 'new' | 'schedule' | 'job', id: string}} Choice
+ * @typedef {{kind: 'task' | 'robot' | 'squad' | 'place' | 'lane' | 'closures' | 'new' | 'schedule' | 'job' | 'amend'
+ *   | `copy_${'task' | 'job' | 'schedule'}` | `edit_${'job' | 'schedule'}`, id: string,
+ *   given?: {spec: Record<string, any>, revision: string}}} Choice
  */
 /** @typedef {{event: string, time: number, task_id: string, robot?: string, where?: string, is_assumed?: boolean}} LoadEntry */
 

@@ -13,14 +13,32 @@ export function field(name, input, help = '') {
   return element('label.field', {}, element('span', {}, name), input, help && element('small', {}, help));
 }
 
-/** @param {[string, string][]} options values, and what is written on them */
-export function select(options, properties = {}) {
-  return element('select', properties, ...options.map(([value, text]) => element('option', { value }, text)));
+/**
+ * @param {string[][]} options values, and what is written on them
+ * @param {string} [given] is offered even if it is not among them
+ */
+export function select(options, properties = {}, given = '') {
+  const all = given && !options.some(([value]) => value === given) ? [...options, [given, given]] : options;
+  return element('select', properties, ...all.map(([value, text]) => element('option', { value }, text)));
 }
 
 /** @param {string} symbol @param {string} label @param {() => void} onclick */
 export function tool(symbol, label, onclick) {
   return element('button.tool.bare', { type: 'button', 'aria-label': label, title: label, onclick }, icon(symbol));
+}
+
+/** Have an input show a property, and change it. @param {any} input @param {Record<string, any>} typed @param {string} name */
+export function bound(input, typed, name) {
+  input.value = typed[name] ?? '';
+  input.addEventListener('input', () => (typed[name] = input.value));
+  return input;
+}
+
+/** A part that opens on request, or when a field in it is invalid. @param {string} name @param {...Node} content */
+export function folded(name, ...content) {
+  const node = element('details', {}, element('summary', {}, name), ...content);
+  node.addEventListener('invalid', () => (node.open = true), true);
+  return node;
 }
 
 /**
@@ -30,15 +48,22 @@ export function tool(symbol, label, onclick) {
  * @param {(text: string) => unknown} read
  */
 export function checked(input, read) {
-  input.addEventListener('input', () => {
+  function check() {
     try {
       read(input.value);
       input.setCustomValidity('');
     } catch (error) {
       input.setCustomValidity(/** @type {Error} */ (error).message);
     }
-  });
+  }
+  input.addEventListener('input', check);
+  check();
   return input;
+}
+
+/** @param {string} label @param {Record<string, any>} typed @param {string} name @param {string} placeholder */
+export function jsonField(label, typed, name, placeholder) {
+  return field(label, checked(bound(element('input', { placeholder }), typed, name), readObject));
 }
 
 /**
@@ -46,58 +71,41 @@ export function checked(input, read) {
  * skill that declares none.
  *
  * @param {Parameter[] | undefined} declared
+ * @param {import('./typed.js').TypedWork} typed
  * @param {import('../types.js').Document} now
  */
-export function parameterForm(declared, now) {
-  const inputs = (declared ?? []).map((one) => ({ one, input: inputFor(one, now) }));
-  const json = checked(element('input', { placeholder: '{"name": "value"}' }), readObject);
-  const rest = field('Parameters as JSON', json);
-  const more = element('details', {}, element('summary', {}, 'Other parameters'), rest);
-  json.addEventListener('invalid', () => (more.open = true));
-  return {
-    fields: inputs.map(({ one, input }) => field(plain(one.name), input, one.help)),
-    rest: declared ? more : rest,
-    /** @returns {string} a JSON object, or '' when there are none */
-    read() {
-      const given = inputs.filter(({ input }) => input.value !== '');
-      const members = given.map(({ one, input }) => `${JSON.stringify(one.name)}: ${encode(one, input.value)}`);
-      // JSON stays as it was typed: parsing it would round large integers.
-      const typed = json.value.trim().slice(1, -1).trim();
-      if (typed) members.push(typed);
-      return members.length ? `{${members.join(', ')}}` : '';
-    },
-  };
+export function parameterForm(declared, typed, now) {
+  const json = jsonField('Parameters as JSON', typed, 'json', '{"name": "value"}');
+  const rest = declared ? folded('Other parameters', json) : json;
+  if (typed.json) rest.open = true;
+  const fields = (declared ?? []).map((one) => {
+    // An earlier step may supply it.
+    const required = one.is_required && !typed.json && !typed.rules;
+    const input = inputFor(one, required, typed.parameters[one.name], now);
+    return field(plain(one.name), bound(input, typed.parameters, one.name), one.help);
+  });
+  return { fields, rest };
 }
 
-/** @param {Parameter} one @param {import('../types.js').Document} now */
-function inputFor(one, now) {
-  const required = one.is_required;
+/** @param {Parameter} one @param {boolean} required @param {string} given @param {import('../types.js').Document} now */
+function inputFor(one, required, given, now) {
   /** @type {Record<string, string[]>} */
-  const known = {
-    boolean: ['true', 'false'],
-    place: Object.keys(now.floor.places ?? {}),
-    parcel: Object.keys(now.parcels),
-    robot: Object.keys(now.robots),
-  };
-  const choices = one.choices.length ? one.choices : (known[one.type] ?? []);
+  const known = { boolean: ['true', 'false'], place: Object.keys(now.floor.places ?? {}), robot: Object.keys(now.robots) };
+  const names = one.choices.length ? one.choices : (known[one.type] ?? []);
+  const choices = one.type === 'parcel' && !names.length ? loadsOf(now) : names.map((name) => [name, name]);
   if (choices.length) {
     const none = one.default ? `default: ${one.default}` : required ? 'choose' : 'not set';
-    return select([['', none], ...choices.map((name) => [name, name])], { required });
+    return select([['', none], ...choices], { required }, given);
   }
   const step = { number: 'any', integer: '1' }[one.type];
   const kind = step ? { type: 'number', step, min: one.min, max: one.max } : {};
   return element('input', { ...kind, required, placeholder: one.default });
 }
 
-/** @param {Parameter} one @param {string} text @returns {string} JSON */
-function encode(one, text) {
-  if (!['number', 'integer', 'boolean', 'any'].includes(one.type)) return JSON.stringify(text);
-  try {
-    JSON.parse(text);
-    return text;
-  } catch {
-    return JSON.stringify(one.type === 'any' ? text : Number(text));
-  }
+/** The loads that stations report, and then the parcels on the map. @param {import('../types.js').Document} now */
+function loadsOf({ stations, parcels }) {
+  const loads = new Map(Object.values(stations).flatMap(({ name, loads }) => loads.map((load) => [load, `${load} (in ${name})`])));
+  return [...loads, ...Object.keys(parcels).filter((name) => !loads.has(name)).map((name) => [name, name])];
 }
 
 /** @param {string} text */

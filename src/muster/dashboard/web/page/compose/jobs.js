@@ -25,8 +25,12 @@ export function jobButtons(team, choose) {
  * @param {(choice: Choice | null) => void} choose
  */
 export function jobStarter(team, name, steering, map, choose) {
-  const job = team.now.jobs[`#${name}`];
-  const start = startTime(team);
+  // A copy, so that what is sent is what is shown.
+  const job = structuredClone(team.now.jobs[`#${name}`]);
+  const typed = {};
+  const start = startTime(team, typed);
+  const anew = element('button.chip', { type: 'button', onclick: () => choose({ kind: 'job', id: name }) }, 'Show the present one');
+  const outdated = element('p.kept', { role: 'status' }, 'Somebody has changed or removed this job. You would start it as it is shown here.', anew);
   const submit = element('button.button.primary', { type: 'submit', disabled: !job }, 'Ask the team');
   const what = element('p', {}, job ? `${plain(job.kind)} ${stops(job)}` : 'This job has been removed.');
   let isOpen = true;
@@ -37,7 +41,7 @@ export function jobStarter(team, name, steering, map, choose) {
     event.preventDefault();
     submit.disabled = true;
     const request = start.submission({ ...JSON.parse(job.spec), requester: '' });
-    const answer = await steering.ask(request, ({ task_id }) => `${task_id}: ${name}`);
+    const answer = await steering.askOnce(typed, request, ({ task_id }) => `${task_id}: ${name}`);
     submit.disabled = false;
     if (answer && isOpen) choose({ kind: 'task', id: answer.task_id });
   }
@@ -45,12 +49,15 @@ export function jobStarter(team, name, steering, map, choose) {
   return {
     title: name,
     sign: icon('plus'),
-    node: element('form.body.composer', { onsubmit }, what, start.node, element('div.choices', {}, submit)),
+    node: element('form.body.composer', { onsubmit }, outdated, what, start.node, element('div.choices', {}, submit)),
     focus: () => submit.focus(),
     close() {
       isOpen = false;
       map.markStops([]);
     },
-    update: () => true,
+    update() {
+      outdated.hidden = job?.revision === team.now.jobs[`#${name}`]?.revision;
+      return true;
+    },
   };
 }

@@ -1,49 +1,70 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** Whether a task is done once, or makes a schedule. */
+/** Whether a task is done once, or makes a schedule or a standing order. */
 
 import { element } from '../parts/elements.js';
-import { field, select } from './fields.js';
+import { bound, field, select } from './fields.js';
 
-/** @param {boolean} isRecurring at the beginning */
-export function recurrence(isRecurring) {
-  const how = select([['', 'Once'], ['every', 'At an interval'], ['cron', 'By cron expression']]);
-  const name = element('input', { required: true, maxlength: 64, placeholder: 'night_round' });
-  const minutes = element('input', { type: 'number', min: 0.02, step: 'any', required: true, value: 60 });
-  const cron = element('input', { required: true, placeholder: '0 6 * * 1-5' });
-  const zone = element('input', { required: true, value: Intl.DateTimeFormat().resolvedOptions().timeZone });
-  const missed = select([['', 'Make one task'], ['skip', 'Skip them']]);
-  const overlap = select([['', 'Make another'], ['skip', 'Skip the occurrence']]);
-  const node = element('div.pair');
+/** @typedef {Record<string, string>} TypedTimes `how` is empty for a task that is done once */
+
+/** @param {Record<string, any> | undefined} schedule as `muster.core.types.Schedule` @returns {TypedTimes} */
+export function typedTimes(schedule) {
+  const { name = '', every_s = 3600, cron = '', whenever = '', time_zone = 'UTC', skips_missed, skips_if_open } = schedule ?? {};
+  return {
+    how: !schedule ? '' : whenever ? 'whenever' : cron ? 'cron' : 'every',
+    name,
+    minutes: String(every_s / 60),
+    cron,
+    zone: cron ? time_zone : Intl.DateTimeFormat().resolvedOptions().timeZone,
+    whenever,
+    missed: skips_missed ? 'skip' : '',
+    overlap: skips_if_open ? 'skip' : '',
+  };
+}
+
+/** As `muster.core.types.Schedule` without its task. @param {TypedTimes} typed */
+export function readTimes({ how, name, minutes, cron, zone, whenever, missed, overlap }) {
+  const times = {
+    every: { every_s: +(60 * Number(minutes)).toPrecision(12) },
+    cron: { cron: cron.trim(), time_zone: zone.trim() },
+    whenever: { whenever },
+  }[how];
+  return { name: name.trim(), ...times, skips_missed: Boolean(missed), skips_if_open: Boolean(overlap) };
+}
+
+/** @param {TypedTimes} typed @param {import('../types.js').Document} now @param {boolean} exists it keeps its name, and stays a schedule */
+export function recurrence(typed, now, exists) {
+  const stations = Object.values(now.stations).flatMap(({ name, group }) => [group, name]);
+  const sources = [...new Set(stations.filter(Boolean))].map((name) => [name, name]);
+  const ways = [['', 'Once'], ['every', 'At an interval'], ['cron', 'By cron expression'], ['whenever', 'Whenever a station is ready']];
+  const how = bound(select(ways.slice(Number(exists), sources.length ? 4 : 3), {}, typed.how), typed, 'how');
+  /** @param {string} label @param {string} name @param {HTMLElement} input */
+  const of = (label, name, input, help = '') => field(label, bound(input, typed, name), help);
+  const name = of('Schedule name', 'name', element('input', { required: true, readonly: exists, maxlength: 64, placeholder: 'night_round' }));
+  const skips = [
+    of('Missed occurrences', 'missed', select([['', 'Make one task'], ['skip', 'Skip them']])),
+    of('While the last task is open', 'overlap', select([['', 'Make another'], ['skip', 'Skip the occurrence']])),
+  ];
+  const fields = {
+    every: [name, of('Every, minutes', 'minutes', element('input', { type: 'number', min: 0, step: 'any', required: true })), ...skips],
+    cron: [
+      name,
+      of('Cron', 'cron', element('input', { required: true, placeholder: '0 6 * * 1-5' }), 'minute hour day month weekday'),
+      of('Time zone', 'zone', element('input', { required: true })),
+      ...skips,
+    ],
+    whenever: [name, of('Station', 'whenever', select([['', 'choose'], ...sources], { required: true }, typed.whenever))],
+  };
   const first = field('Repeat', how);
-  how.value = isRecurring ? 'every' : '';
+  const node = element('div.pair', {}, first);
   how.addEventListener('change', lay);
-  node.append(first);
   lay();
 
   function lay() {
     while (first.nextSibling) first.nextSibling.remove();
-    if (!how.value) return;
-    const times =
-      how.value === 'every'
-        ? [field('Every, minutes', minutes)]
-        : [field('Cron', cron, 'minute hour day month weekday'), field('Time zone', zone)];
-    node.append(field('Schedule name', name), ...times, field('Missed occurrences', missed));
-    node.append(field('While the last task is open', overlap));
+    node.append(...(fields[typed.how] ?? []));
   }
 
-  return {
-    node,
-    /** As `muster.core.types.Schedule` without its task; null for a task that is done once. */
-    read() {
-      if (!how.value) return null;
-      const times =
-        how.value === 'every'
-          ? { every_s: 60 * Number(minutes.value) }
-          : { cron: cron.value.trim(), time_zone: zone.value.trim() };
-      const skips = { skips_missed: Boolean(missed.value), skips_if_open: Boolean(overlap.value) };
-      return { name: name.value.trim(), ...times, ...skips };
-    },
-  };
+  return node;
 }

@@ -5,18 +5,17 @@
 
 import { element } from '../parts/elements.js';
 import { WALL_TIME_S } from '../parts/words.js';
-import { checked, field } from './fields.js';
+import { bound, checked, field } from './fields.js';
 
 /** The field has no seconds, so the present minute is not yet past. */
 const MINUTE_MS = 60_000;
 
-/** @param {import('../live/team.js').Team} team */
-export function startTime(team) {
-  const input = checked(element('input', { type: 'datetime-local', name: 'start' }), (text) => {
+/** @param {import('../live/team.js').Team} team @param {{start?: string}} typed */
+export function startTime(team, typed) {
+  const input = checked(bound(element('input', { type: 'datetime-local', name: 'start' }), typed, 'start'), (text) => {
     if (new Date(text).getTime() < Date.now() - MINUTE_MS) throw new Error('This time has passed. Clear it to start at once.');
   });
   const node = field('Start at', input, 'Empty: as soon as possible');
-  node.classList.add('start');
 
   return {
     node,

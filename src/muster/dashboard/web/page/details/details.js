@@ -6,6 +6,7 @@
 import { composer } from '../compose/composer.js';
 import { jobStarter } from '../compose/jobs.js';
 import { byId, element, icon, say } from '../parts/elements.js';
+import { closureDetails } from './closures.js';
 import { laneDetails } from './lane.js';
 import { placeDetails } from './place.js';
 import { robotDetails } from './robot.js';
@@ -37,16 +38,15 @@ export function details(team, steering, map, choose) {
   /** @type {Detail | null} */
   let open = null;
 
-  /** @type {Record<Choice['kind'], (id: string) => Detail>} */
+  /** Every other choice is a form for work. @type {Partial<Record<Choice['kind'], (id: string) => Detail>>} */
   const KINDS = {
     robot: (id) => (Object.hasOwn(team.now.vehicles, id) ? vehicleDetails : robotDetails)(team, id, steering),
-    task: (id) => taskDetails(team, id, steering),
+    task: (id) => taskDetails(team, id, steering, choose),
     squad: (id) => squadDetails(team, id, steering),
     place: (id) => placeDetails(team, id, steering, choose),
     lane: (id) => laneDetails(team, id, steering),
-    new: (id) => composer(team, { place: id }, steering, map, choose),
+    closures: () => closureDetails(team, map, choose),
     job: (id) => jobStarter(team, id, steering, map, choose),
-    schedule: () => composer(team, { isRecurring: true }, steering, map, choose),
   };
 
   function update() {
@@ -57,13 +57,21 @@ export function details(team, steering, map, choose) {
     title.title = open.title;
   }
 
+  /** A double click asks once. Its second half must not press the button that has taken the place of the first. */
+  function dropSecondClick(/** @type {MouseEvent} */ event) {
+    if (event.detail < 2 || !(/** @type {Element} */ (event.target).closest('.choices button'))) return;
+    event.preventDefault();
+    event.stopPropagation();
+  }
+
   team.listen(update);
+  room.addEventListener('click', dropSecondClick, true);
 
   return {
     /** @param {Choice | null} choice */
     show(choice) {
       open?.close?.();
-      open = choice && KINDS[choice.kind](choice.id);
+      open = choice && (KINDS[choice.kind]?.(choice.id) ?? composer(team, choice, steering, map, choose));
       room.hidden = !open;
       if (!open) return;
       const away = element(

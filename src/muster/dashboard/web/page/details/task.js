@@ -3,10 +3,12 @@
 
 /** One task: where it is in its life, and why it is with the robots that have it. */
 
+import { repeatable } from '../compose/purposes.js';
 import { element, icon, show } from '../parts/elements.js';
 import { expectedEnd, moment, waitsFor } from '../parts/outlook.js';
 import { age, clock, duration, isOpen, plain, stateOf, stops } from '../parts/words.js';
 import { confirm } from '../steer/confirm.js';
+import { tell } from '../steer/messages.js';
 import { remedyButton } from '../steer/remedy.js';
 import { facts } from './facts.js';
 import { result } from './result.js';
@@ -21,8 +23,9 @@ const PRIORITIES = { 50: 'Low', 100: 'Normal', 200: 'High' };
  * @param {import('../live/team.js').Team} team
  * @param {string} id
  * @param {import('../steer/steering.js').Steering} steering
+ * @param {(choice: import('../types.js').Choice) => void} choose
  */
-export function taskDetails(team, id, steering) {
+export function taskDetails(team, id, steering, choose) {
   const sign = icon();
   const told = facts({
     state: 'state',
@@ -51,26 +54,26 @@ export function taskDetails(team, id, steering) {
   let offered = '[]';
   /** Of the state that is explained. */
   let explained = '';
-  /** @type {Record<string, any>} */
-  let spec = {};
+  /** Remembers a repetition that has had no answer. */
+  const repetition = {};
 
   const priority = element('select', { 'aria-label': 'Priority' });
   priority.addEventListener('change', prioritise);
   const back = element('button.button', { type: 'button', onclick: takeBack }, 'Give it to others …');
   const cancel = element('button.button.grave', { type: 'button', onclick: callOff }, 'Cancel task …');
   const again = element('button.button', { type: 'button', onclick: repeat }, 'Do it again');
+  const edit = element('button.button', { type: 'button', onclick: () => openForm('amend') }, 'Edit …');
+  const copy = element('button.button', { type: 'button', onclick: () => openForm('copy_task') }, 'Copy …');
   const revive = element('button.button', { type: 'button', onclick: bringBack }, 'Revive …');
   const goOn = button('.primary', 'Confirm', { type: 'confirm' }, 'goes on');
   const interrupt = button('', 'Interrupt', { type: 'interrupt' }, 'is interrupted');
   const resume = button('.primary', 'Resume task', { type: 'interrupt', is_interrupted: false }, 'is resumed');
-  if (!steering.mayNot) choices.append(goOn, resume, priority, interrupt, back, cancel, revive, again);
+  if (!steering.mayNot) choices.append(goOn, resume, priority, edit, copy, interrupt, back, cancel, revive, again);
 
   /** @param {string} look @param {string} text @param {Record<string, any>} request @param {string} said */
   function button(look, text, request, said) {
     const node = element(`button.button${look}`, { type: 'button' }, text);
-    node.addEventListener('click', async (/** @type {MouseEvent} */ event) => {
-      // A double click must not confirm the next step too.
-      if (event.detail > 1) return;
+    node.addEventListener('click', async () => {
       node.disabled = true;
       // A confirmation that arrives late must not answer a later step.
       const step = request.type === 'confirm' ? { step: (team.now.tasks[id]?.step ?? 0) + 1 } : {};
@@ -80,22 +83,38 @@ export function taskDetails(team, id, steering) {
     return node;
   }
 
+  async function read() {
+    const answer = await (await fetch(`tasks/${encodeURIComponent(id)}`)).json();
+    if (answer.error) throw new Error(answer.error);
+    return answer;
+  }
+
+  /** @param {Error} error */
+  function tellOf(error) {
+    tell(`${id} cannot be read: ${error.message}`, { isRefusal: true });
+  }
+
   async function explain() {
     try {
-      const response = await fetch(`tasks/${encodeURIComponent(id)}`);
-      const answer = await response.json();
-      if (answer.error) throw new Error(answer.error);
-      spec = answer.spec;
-      reasons.replaceChildren(why(answer.explanation));
+      reasons.replaceChildren(why((await read()).explanation));
     } catch (error) {
       reasons.replaceChildren(element('p.quiet', {}, String(/** @type {Error} */ (error).message)));
     }
   }
 
+  /** @param {'amend' | 'copy_task'} kind */
+  async function openForm(kind) {
+    const found = await read().catch(tellOf);
+    if (found && choices.isConnected) choose({ kind, id, given: { spec: found.spec, revision: found.revision } });
+  }
+
   /** The same anew, in the name of whoever asks now, and without times that have passed. */
   async function repeat() {
-    const { deadline_s, earliest_start_s, first_step, requester, ...wanted } = spec;
-    await steering.ask({ type: 'submit', spec: wanted }, ({ task_id }) => `${task_id} does ${id} again.`);
+    again.disabled = true;
+    const found = await read().catch(tellOf);
+    const words = (/** @type {{task_id: string}} */ { task_id }) => `${task_id} does ${id} again.`;
+    if (found) await steering.askOnce(repetition, { type: 'submit', spec: repeatable(found.spec) }, words);
+    again.disabled = false;
   }
 
   async function bringBack() {
@@ -193,7 +212,7 @@ export function taskDetails(team, id, steering) {
       resume.hidden = !task.is_interrupted;
       interrupt.hidden = !isOpen(task) || Boolean(task.is_interrupted);
       offerPriorities(task);
-      priority.hidden = cancel.hidden = !isOpen(task);
+      priority.hidden = edit.hidden = cancel.hidden = !isOpen(task);
       back.hidden = !isOpen(task) || task.state === 'PENDING';
       again.hidden = isOpen(task);
       revive.hidden = isOpen(task) || task.state === 'DONE';

@@ -41,6 +41,7 @@ function blank() {
     charge: {},
     traffic: {},
     failures: {},
+    task_settings: [],
   };
 }
 

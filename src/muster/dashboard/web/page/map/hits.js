@@ -16,7 +16,8 @@ const BESIDE_PX = 6;
  * @param {import('../types.js').Floor} floor
  * @returns {Choice | null}
  */
-export function hit(left, top, view, robots, { places = {}, lanes = [] }) {
+export function hit(left, top, view, robots, floor) {
+  const { places = {} } = floor;
   /** @type {Choice | null} */
   let found = null;
   let nearest = Math.max(NEAR_PX, 0.3 * view.scale);
@@ -32,8 +33,20 @@ export function hit(left, top, view, robots, { places = {}, lanes = [] }) {
     const gap = Math.hypot(x - left, y - top);
     if (gap < nearest) [found, nearest] = [{ kind: 'place', id: name }, gap];
   }
-  if (found) return found;
-  nearest = BESIDE_PX;
+  return found ?? nearestLane(left, top, view, floor, BESIDE_PX);
+}
+
+/**
+ * @param {number} left
+ * @param {number} top
+ * @param {import('./viewport.js').Viewport} view
+ * @param {import('../types.js').Floor} floor
+ * @param {number} nearest [px] within which it must be
+ * @returns {Choice | null}
+ */
+export function nearestLane(left, top, view, { places = {}, lanes = [] }, nearest) {
+  /** @type {Choice | null} */
+  let found = null;
   for (const [a, b] of lanes) {
     const [from, to] = [places[a], places[b]];
     if (!from || !to) continue;

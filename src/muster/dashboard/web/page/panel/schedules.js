@@ -24,6 +24,12 @@ export function schedulesView(team, steering, choose) {
 
   const jobs = element('div');
 
+  /** @param {'job' | 'schedule'} what @param {string} id */
+  const editButtons = (what, id) => [
+    element('button.button', { type: 'button', onclick: () => choose({ kind: `edit_${what}`, id }) }, 'Edit …'),
+    element('button.button', { type: 'button', onclick: () => choose({ kind: `copy_${what}`, id }) }, 'Copy …'),
+  ];
+
   /** @param {import('../types.js').Job} job */
   function jobRow(job) {
     const { name } = job;
@@ -34,7 +40,7 @@ export function schedulesView(team, steering, choose) {
     const start = element('button.button', { type: 'button', onclick: () => choose({ kind: 'job', id: name }) }, 'Start …');
     const remove = element('button.button.grave', { type: 'button', onclick: forget }, 'Remove …');
     const about = element('div', {}, element('b', {}, name), element('p', {}, `${plain(job.kind)} ${stops(job)}`));
-    return element('li.job', {}, about, element('div.choices', { hidden: Boolean(steering.mayNot) }, start, remove));
+    return element('li.job', {}, about, element('div.choices', { hidden: Boolean(steering.mayNot) }, start, ...editButtons('job', name), remove));
   }
 
   /** @param {string} name */
@@ -45,9 +51,10 @@ export function schedulesView(team, steering, choose) {
       if (!(await confirm(`Remove ${name}?`, 'The tasks that it has made stay.', 'Remove it'))) return;
       await steering.ask({ type: 'remove_schedule', name }, () => `The schedule ${name} is removed.`);
     });
-    const node = element('li.schedule', {}, element('div', {}, element('b', {}, name), what, when), remove);
+    const choices = element('div.choices', {}, ...editButtons('schedule', name), remove);
+    const node = element('li.schedule', {}, element('div', {}, element('b', {}, name), what, when), choices);
     list.append(node);
-    return { node, what, when, remove };
+    return { node, what, when, choices };
   }
 
   return {
@@ -72,7 +79,7 @@ export function schedulesView(team, steering, choose) {
         rows.set(key, parts);
         say(parts.what, `${plain(schedule.kind)} ${stops(schedule)}`);
         say(parts.when, timing(schedule, now));
-        parts.remove.hidden = Boolean(steering.mayNot);
+        parts.choices.hidden = Boolean(steering.mayNot);
       }
       nothing.hidden = rows.size > 0;
     },

@@ -11,6 +11,18 @@
 /** Times of the team's clock from here on are times of day; below, seconds of a simulation. */
 export const WALL_TIME_S = 1e8;
 
+/**
+ * A moment as the value of a `datetime-local` input; empty if there is none.
+ *
+ * @param {string | number} [moment]
+ * @param {number} [length] 19 includes the seconds
+ */
+export function localTime(moment = '', length = 16) {
+  const at = new Date(moment);
+  if (Number.isNaN(+at)) return '';
+  return new Date(+at - at.getTimezoneOffset() * 60_000).toISOString().slice(0, length);
+}
+
 /** @param {number} seconds */
 export function duration(seconds) {
   const s = Math.max(Math.round(seconds), 0);

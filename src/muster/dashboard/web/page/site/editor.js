@@ -41,6 +41,8 @@ export class Editor {
   #sketch = null;
   /** @type {import('./forms.js').Form | null} */
   #form = null;
+  /** The form of the selection has a change that is not in the draft yet. */
+  #isRetyped = false;
   /** Edits that the server has not answered yet. */
   #pending = 0;
   #hint = element('p.quiet');
@@ -96,8 +98,10 @@ export class Editor {
     const at = rounded(view.toFloor(left, top));
     const found = this.#find(left, top);
     if (this.#tool === 'place') {
-      const entry = { x: at[0], y: at[1], kind: 'station', level: levels.shown };
-      this.#edit((state) => ({ type: 'put', field: 'places', name: freeName(state, 'place'), entry }));
+      const { name, entry: typed } = this.#form.read();
+      const entry = { ...typed, x: at[0], y: at[1], level: levels.shown };
+      const nameIn = (/** @type {State} */ state) => (name && !Object.hasOwn(state.entries.places, name) ? name : freeName(state, 'place'));
+      this.#edit((state) => ({ type: 'put', field: 'places', name: nameIn(state), entry }));
     } else if (this.#tool === 'lane') {
       const from = this.#from;
       this.#from = found?.kind === 'place' && found.id !== from ? found.id : '';
@@ -112,6 +116,7 @@ export class Editor {
       if (level) level.value = levels.shown;
     } else if (this.#form?.takeLane && found?.kind === 'lane') {
       this.#form.takeLane(found.id);
+      this.#isRetyped = Boolean(this.#selected);
     } else if (this.#tool === 'select') {
       this.#select(found);
     }
@@ -213,10 +218,17 @@ export class Editor {
 
   /** @param {Subject | null} subject @param {keyof typeof TOOLS} tool */
   #select(subject, isRevealed = false, tool = 'select') {
+    this.#keepRetyped();
     [this.#selected, this.#tool, this.#from, this.#sketch] = [subject, tool, '', null];
     this.#say('');
     this.#refresh();
     if (subject && isRevealed) this.#reveal(subject);
+  }
+
+  #keepRetyped() {
+    if (!this.#isRetyped || !this.#form) return;
+    this.#isRetyped = false;
+    this.#edit(this.#form.read, false);
   }
 
   /** @param {Subject} subject */
@@ -239,11 +251,13 @@ export class Editor {
   async #edit(make, isSelected = true) {
     this.node.ariaBusy = String(++this.#pending > 0);
     try {
-      const { type, field, name, ends } = await this.draft.edit(make);
+      const { type, field, name, ends, old } = await this.draft.edit(make);
       const kind = Object.entries(FIELDS).find(([, one]) => one === field)?.[0] ?? 'lane';
       const subject = /** @type {Subject} */ ({ kind, id: name ?? ends });
+      const isRenamed = old && this.#selected?.kind === kind && String(this.#selected.id) === String(old);
       if (isSelected) this.#select(type.startsWith('put') ? subject : null, true);
-      else this.#refresh();
+      else if (isRenamed) this.#selected = subject;
+      if (!isSelected) this.#refresh();
       this.#say(this.draft.state.notes.join(' '));
     } catch (error) {
       if (this.#tool === 'select') this.#sketch = null;
@@ -255,6 +269,7 @@ export class Editor {
 
   /** @param {Subject} subject */
   #remove({ kind, id }) {
+    this.#isRetyped = false;
     return this.#edit(() => (kind === 'lane' ? { type: 'remove_lane', ends: id } : { type: 'remove', field: FIELDS[kind], name: id }));
   }
 
@@ -273,7 +288,7 @@ export class Editor {
     say(this.#hint, TOOLS[this.#tool][1]);
     this.#undo.disabled = !this.draft.canUndo;
     this.#redo.disabled = !this.draft.canRedo;
-    this.#showForm(state);
+    if (!this.#isRetyped) this.#showForm(state);
     this.#listFindings(state);
     if (hadFocus && (!focused.isConnected || focused.disabled)) {
       const same = [...this.#room.querySelectorAll('[name]')].find((one) => one.name === focused.name);
@@ -319,11 +334,18 @@ export class Editor {
     this.#form = form;
     const onsubmit = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
+      this.#isRetyped = false;
       this.#edit(form.read);
+    };
+    const oninput = () => (this.#isRetyped = Boolean(subject));
+    // A click on the map adds a lane to a rule, and Safari gives a pressed button no focus.
+    const onfocusout = (/** @type {FocusEvent} */ { relatedTarget: to }) => {
+      const stays = this.#room.contains(to) || this.#room.matches(':active') || (form.takeLane && to === this.map.surface);
+      if (!stays && document.hasFocus()) this.#keepRetyped();
     };
     const choices = element('div.choices.whole', {}, element('button.button.primary', { type: 'submit', name: 'submit' }, subject ? 'Change' : 'Add'));
     if (subject) choices.append(element('button.button.grave', { type: 'button', onclick: () => this.#remove(subject) }, 'Delete'));
-    return this.#room.replaceChildren(element('form.entry', { 'aria-label': NOUNS[kind], onsubmit }, ...form.fields, choices));
+    return this.#room.replaceChildren(element('form.entry', { 'aria-label': NOUNS[kind], onsubmit, oninput, onfocusout }, ...form.fields, choices));
   }
 
   /** @param {State} state */

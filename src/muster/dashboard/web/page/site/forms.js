@@ -4,6 +4,7 @@
 /** The forms of the editor. Everything that the pointer does on the map can be typed here. */
 
 import { element } from '../parts/elements.js';
+import { localTime } from '../parts/words.js';
 import { restrictionInWords } from '../map/rules.js';
 import { isSameLane } from './draft.js';
 
@@ -155,13 +156,6 @@ function polygonOf(text) {
     if (corner.length === 2 && corner.every(Number.isFinite)) return corner;
     throw new Error(`The corner "${line.trim()}" is not two numbers; write it like 1.5, -2`);
   });
-}
-
-/** A moment as this browser's clock shows it. @param {string} [moment] */
-function localTime(moment = '') {
-  const at = new Date(moment);
-  if (Number.isNaN(+at)) return '';
-  return new Date(+at - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 }
 
 /** @param {string} local */

@@ -12,6 +12,7 @@ import { tell } from './messages.js';
 import { post } from './post.js';
 
 /** @typedef {{accepted: boolean, task_id: string, reason: string}} Response */
+/** @typedef {{typed: string, request: Record<string, any>, id: string}} Unanswered */
 
 /** After so long without an answer, a stop may not have arrived. */
 const STOP_MS = 1500;
@@ -19,6 +20,12 @@ const STOP_MS = 1500;
 function newId() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
+/** @param {Record<string, any>} request @param {string} id */
+async function send(request, id) {
+  const batch = await post('api/v1/requests', { requests: [{ ...request, request_id: id }] });
+  return batch.responses ? batch.responses[0] : batch;
 }
 
 export class Steering {
@@ -33,8 +40,23 @@ export class Steering {
    * @returns {Promise<Response | null>} null unless it was
    */
   async ask(request, words, id = newId()) {
-    const batch = await post('api/v1/requests', { requests: [{ ...request, request_id: id }] });
-    return this.#report(batch.responses ? batch.responses[0] : batch, words, () => this.ask(request, words, id));
+    return this.#report(await send(request, id), words, () => this.ask(request, words, id));
+  }
+
+  /**
+   * Send a form. Until an answer has come, sending the same form again repeats the first request.
+   *
+   * @param {{unanswered?: Unanswered}} form what is typed into it
+   * @param {Record<string, any>} request
+   * @param {(response: Response) => string} words
+   */
+  async askOnce(form, request, words) {
+    const typed = JSON.stringify({ ...form, unanswered: undefined });
+    if (form.unanswered?.typed !== typed) form.unanswered = { typed, request, id: newId() };
+    const first = form.unanswered;
+    const answer = await send(first.request, first.id);
+    if (answer && !answer.unknown) delete form.unanswered;
+    return this.#report(answer, words, () => this.ask(first.request, words, first.id));
   }
 
   /**
