@@ -118,7 +118,7 @@ def test_alerts_lead_with_their_subjects_on_every_tab_and_are_acknowledged_apart
     expect(buttons).to_have_count(2)
 
 
-def test_whoever_may_stop_robots_may_start_an_evacuation_but_not_end_it(stage):
+def test_whoever_may_only_stop_robots_neither_starts_nor_ends_an_evacuation(stage):
     def post(is_evacuating):
         body = {'type': 'set_evacuation', 'request_id': 'a', 'is_evacuating': is_evacuating}
         url, headers = f'{stage.address}api/v1/requests', {'Muster-Dashboard': '1'}
@@ -126,7 +126,7 @@ def test_whoever_may_stop_robots_may_start_an_evacuation_but_not_end_it(stage):
             url, json={'requests': [body]}, headers=headers, timeout=30
         ).status_code
 
-    assert [post(True), post(False)] == [200, 403]
+    assert [post(True), post(False)] == [403, 403] and not stage.contact.asked
 
 
 def test_behind_a_proxy_only_the_public_origin_is_taken_and_nobody_is_local():

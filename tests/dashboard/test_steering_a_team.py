@@ -275,10 +275,9 @@ def test_a_real_fall_is_shown_at_both_sizes_also_under_a_stop(serve: Serve) -> N
         for page in pages:
             page.set_default_timeout(PATIENCE_MS)
             page.goto(address)
-        pages[0].locator('#tab-robots').click()
-        pages[0].locator('.robot-row', has_text='r1').click()
-        pages[0].get_by_label('Break something').select_option('torque_loss')
-        pages[0].locator('#confirm .primary').click()
+            expect(page.locator('#team-name')).to_have_text('trio')
+        failure = {'robot': 'r1', 'failure': 'torque_loss', 'severity': 1.0}
+        assert pages[0].request.post(urljoin(address, 'failures'), data=failure).ok
         for page in pages:
             expect(page.locator('.banner[data-kind=fall]')).to_contain_text('r1')
         pages[1].locator('#stop-all').click()
@@ -288,8 +287,10 @@ def test_a_real_fall_is_shown_at_both_sizes_also_under_a_stop(serve: Serve) -> N
 
 
 @pytest.mark.soak
-def test_two_operators_edit_the_same_work(serve):
+def test_two_operators_edit_the_same_work(serve, tmp_path):
     with open_browser() as browser, serve(0) as address:
+        own = os.environ | dict.fromkeys(('XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME'), str(tmp_path))
+        token = subprocess.check_output([*MUSTER, 'operators', 'add', 'wms'], env=own, text=True)
         expect.set_options(timeout=PATIENCE_MS)
         anna = browser.new_page(viewport={'width': 1280, 'height': 720})
         anna.goto(address)
@@ -304,7 +305,9 @@ def test_two_operators_edit_the_same_work(serve):
 
         def read(path):
             url = urljoin(address, f'api/v1/{path}')
-            return anna.request.get(url, headers={'Muster-Dashboard': '1'}).json()
+            return anna.request.get(
+                url, headers={'Authorization': f'Bearer {token.strip()}'}
+            ).json()
 
         def picture(page, name):
             if folder := os.environ.get('MUSTER_PICTURES'):
