@@ -342,7 +342,7 @@ def test_two_operators_edit_the_same_work(serve, tmp_path):
             expect(ben.get_by_label('Stop 1')).to_have_value('east')
             press(ben, 'Close')
             task = read(listed)[listed][0]['task']
-            assert (task['retries'], task['steps'][0]['stops']) == (5, ['east'])
+            assert (task['retries'], task['steps'][0]['stops']) == (5, [{'place': 'east'}])
         picture(anna, 'saved_work')
 
         anna.locator('.job').get_by_role('button', name='Start').click()
@@ -358,4 +358,4 @@ def test_two_operators_edit_the_same_work(serve, tmp_path):
         expect(anna.locator('#details .facts')).to_contain_text(re.compile('done', re.IGNORECASE))
         (task,) = read('tasks')['tasks']
         assert task['spec']['labels'] == {'order': '7'} and task['spec']['retries'] == 5
-        assert task['spec']['steps'][0]['stops'] == ['middle']
+        assert task['spec']['steps'][0]['stops'] == [{'place': 'middle'}]
