@@ -24,6 +24,8 @@ DISPLACED_M = 0.1
 """[m] outside its floor at which a body has been moved by something else."""
 SHARES = (1.0, 0.85, 0.7, 0.55, 0.4, 0.25)
 """Of a command's speed, tried in turn."""
+CORNER_M = 0.45
+"""[m] from a corner within which a body may cut it."""
 
 
 def stopping_point(config: FloorConfig, here: Pose2D, command: Twist2D) -> complex:
@@ -78,9 +80,13 @@ class HeldFloor:
         while len(line) > 1:
             on_first = geometry.foot(at, *line[:2])
             on_second = geometry.foot(at, line[1], line[min(2, len(line) - 1)])
-            is_nearer = abs(at - on_second) <= min(abs(at - on_first) - 0.005, self.room_m / 2)
-            is_past = on_first == line[1] and abs(at - on_second) <= self.room_m
-            is_at_corner = self.is_wide or abs(at - line[1]) < 0.45
+            onward_m = abs(at - on_second)
+            is_past = on_first == line[1] and onward_m <= self.room_m
+            is_at_corner = self.is_wide or abs(at - line[1]) < CORNER_M
+            if is_at_corner and len(line) > 3:  # A corner may consist of several short segments.
+                bend = geometry.prefix(line[1:], CORNER_M)
+                onward_m = min(onward_m, geometry.to_line(at, bend))
+            is_nearer = onward_m <= min(abs(at - on_first) - 0.005, self.room_m / 2)
             has_passed = abs(at - line[1]) < PASSED_M or is_past or (is_nearer and is_at_corner)
             if not has_passed or (line[1] == goal and len(line) > 2):
                 line[0] = on_first if on_first != line[1] else line[0]
