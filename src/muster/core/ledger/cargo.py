@@ -255,6 +255,8 @@ def _parcels_of_others(state: LedgerState, task: Task) -> Iterator[str]:
         is_settled = cargo.event not in ('', *UNDER_WAY)
         if is_settled and (other.state.is_final or cargo.event == LoadEvent.DELIVERED):
             continue
+        if task.order and other.state.is_final and other.ended_at < task.submitted_at:
+            continue  # The group above has named it if need be, and hears what operators say.
         is_free = other.state is TaskState.DONE or (
             other.state.is_final and cargo.source == task.spec.stops[0]
         )
