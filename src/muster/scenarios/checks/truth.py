@@ -147,6 +147,7 @@ class Truth:
         """Where all people were at each of the last looks."""
         self.disturbed_at = -math.inf
         """When any fault or order was last in force."""
+        self._last_watched: list[Task] = []
         self.failures: Counter[TaskId] = Counter()
         """The attempts at each task that have failed on a body, or whose robot was lost."""
         self._losses: set[tuple[TaskId, int, RobotId, float]] = set()
@@ -167,6 +168,8 @@ class Truth:
         self.watched = [
             x for n, x in enumerate(self.tasks.values()) if x.is_held or n < MOST_WATCHED
         ]
+        if self.watched or any(one.is_up for one in run.robots.values() if one.coordinator):
+            self._last_watched = self.watched  # While all are down, there is no ledger.
         if len(self.watched) < len(self.tasks):
             self.omit('I15 and I16', f'for waiting tasks behind the oldest {MOST_WATCHED}')
         self.advanced_at = {one: self.advanced_at.get(one, self.now) for one in self.tasks}
@@ -303,7 +306,7 @@ class Truth:
     def _note_loss(self, name: RobotId) -> None:
         """Count each absence of a body once for each attempt that it has."""
         work = self.bodies[name].work if name in self.bodies else None
-        for task in self.watched:
+        for task in self._last_watched:
             attempt = work.attempt if work and work.task_id == task.id else task.attempt
             loss = task.id, attempt, name, self.tracks[name].heard_at
             if task.is_held and loss not in self._losses and name in self.crew_of(task):
