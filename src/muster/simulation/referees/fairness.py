@@ -49,14 +49,14 @@ class FairnessReferee(Judge):
         self._unexcused.pop(new.id, None)
         if not _is_plain(new) or new.id in ledger.index.successors:
             return
-        aged_before, promoted_before = new.submitted_at - 2 * auction.aging_s, -math.inf
+        aged_before, promoted_before = _since(new) - 2 * auction.aging_s, -math.inf
         if auction.promote_after_s and new.spec.priority <= PROMOTED:
             due = ledger.last_stamp - auction.promote_after_s
-            promoted_before = due if new.submitted_at > due else aged_before
+            promoted_before = due if _since(new) > due else aged_before
         for old in ledger.open_tasks():
-            if old.submitted_at >= max(aged_before, promoted_before):
+            if _since(old) >= max(aged_before, promoted_before):
                 break
-            is_due = old.spec.priority >= new.spec.priority or old.submitted_at < promoted_before
+            is_due = old.spec.priority >= new.spec.priority or _since(old) < promoted_before
             is_waiting = old.id not in self._begun and old.robot not in ledger.vehicles
             is_due &= new.spec.exclusive or not old.spec.exclusive  # It may lack a lease.
             if is_due and is_waiting and _is_plain(old) and not ledger.job_wait(old.id):
@@ -86,6 +86,11 @@ class FairnessReferee(Judge):
         if self._auction.allocator != AUCTION or any(one.config.costs for one in up):
             return []  # A plug-in may hold a task back.
         return [one.name for one in up if _is_equipped(one, task.spec)]
+
+
+def _since(task: Task) -> float:
+    """A correction of team time makes no task older."""
+    return task.waits_since or task.submitted_at
 
 
 def _is_plain(task: Task) -> bool:
