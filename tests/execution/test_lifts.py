@@ -100,7 +100,8 @@ def arrives_at(reports, own_level='low'):
         ('llhhhhhhhhhhhh', None),
         ('llhhhhhh.hhhhhhhh', None),  # The doors reopen for a person.
         ('llhhhhhh....hh', 12),
-        ('ll         hh', 11),  # There is no radio in the shaft.
+        ('ll.        hh', 11),  # There is no radio in the shaft.
+        ('ll         hh', None),  # The doors may have stayed open, and the site states radio.
     ],
 )
 def test_an_arrival_counts_only_after_the_doors_were_shut_for_a_ride(reports, time):
