@@ -11,10 +11,12 @@ from tests.jobs.line import step as ledger_step
 from tests.virtual_plant import GRID, SPURS, SQUADS, Plant, step, work
 
 from muster.client import RefusedError
+from muster.core.coordinator.requests.reception import STARTING_S
 from muster.core.floor import reservations
 from muster.core.floor.fences import Fence
 from muster.core.ledger import commands as c
 from muster.core.ledger.features import BASELINE
+from muster.core.refusals import NEEDS_UPGRADE
 from muster.core.stations import Reach
 from muster.core.types import TaskState
 from muster.core.waits import WaitKind
@@ -254,11 +256,19 @@ def test_a_report_of_the_reach_does_not_outlast_its_command():
     assert line.ledger.stations['press'].open_command is None
 
 
+@pytest.mark.parametrize('squads', ['a', 'aaa', 'aab'])
+def test_a_step_may_stay_in_the_first_request_of_a_team(tmp_path, squads):
+    with shop(tmp_path, squads) as plant:
+        assert plant.client.submit_mission([step('go_to', 'press'), CYCLE | {'may_stay': True}])
+
+
 def test_a_team_with_an_older_robot_keeps_the_older_rule(tmp_path, monkeypatch):
     monkeypatch.setattr('muster.core.ledger.features._ALL', BASELINE)
     with shop(tmp_path, 'a') as plant:
-        with pytest.raises(RefusedError, match='may_stay'):
+        plant.run(STARTING_S)
+        with pytest.raises(RefusedError) as refused:
             plant.client.submit_mission([CYCLE | {'may_stay': True}])
+        assert refused.value.code == NEEDS_UPGRADE
         order = plant.client.submit_mission([step('go_to', 'press'), CYCLE])
         assert run_cycle(plant, 1) < 0.3
         plant.finish(order)

@@ -12,9 +12,17 @@ from muster.core.ledger.features import Feature
 from muster.core.operations.row import Cli, Http, Operation, Role
 from muster.core.operations.stations import VALUES_OPTION, values_flaw
 
+
+def _features_of(request: types.SetSchedule | types.SaveJob | types.Submit | types.Patch) -> int:
+    """Return the features that a request for work needs beyond those of every team."""
+    spec = request.schedule.spec if isinstance(request, types.SetSchedule) else request.spec
+    stays = any(step.may_stay for step in (*spec.steps, *spec.on_cancel, *spec.on_failure))
+    is_guarded = isinstance(request, types.SetSchedule | types.SaveJob) and bool(request.if_match)
+    return Feature.REACH * stays | Feature.REVISIONS * is_guarded
+
+
 _row = partial(Operation, role=Role.DISPATCHER)
-_work = partial(_row, check=lambda request, team: team.check_work(request))
-_saved = partial(_work, feature=lambda request: Feature.REVISIONS if request.if_match else 0)
+_work = partial(_row, check=lambda request, team: team.check_work(request), feature=_features_of)
 _interrupt = partial(_row, request=types.Interrupt, command='InterruptTask')
 
 ROWS = (
@@ -128,7 +136,7 @@ ROWS = (
             'interrupt --resume', '{task} resumed', 'Resume an interrupted task.', 'task resume'
         ),
     ),
-    _saved(
+    _work(
         'set_schedule',
         types.SetSchedule,
         command='SetSchedule',
@@ -147,7 +155,7 @@ ROWS = (
             'Remove a schedule. Tasks that it has already created are kept.',
         ),
     ),
-    _saved(
+    _work(
         'save_job',
         types.SaveJob,
     ),

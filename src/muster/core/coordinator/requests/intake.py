@@ -34,7 +34,6 @@ from muster.core.coordinator.requests.job_checks import (
 )
 from muster.core.coordinator.requests.rescue import STAND_BY
 from muster.core.coordinator.requests.station_checks import station_flaws
-from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.parts import parts_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
@@ -137,9 +136,6 @@ def _objections(
     yield from label_flaws(spec)
     if config.stations or spec.steps:
         yield from station_flaws(with_default_transfers(spec), config.stations)
-    stays = (step.may_stay for steps in step_lists(spec).values() for step in steps)
-    if any(stays) and ledger.enabled and not ledger.all_have(Feature.REACH):
-        yield 'may_stay: a robot has an older release, so no robot stands clear yet; leave it out'
     if spec.once or spec.keeps_load:
         yield 'once: only a step has such rules; submit a mission with this task as its step'
     if any(step.kind == MEET for steps in step_lists(spec).values() for step in steps):
