@@ -65,7 +65,7 @@ def test_an_errand_that_keeps_failing_is_reported_at_the_time_of_the_team_file(t
     with team_in(
         tmp_path, 'a', {'charge': FailsToDock}, progress={'other': {'alert_s': 60}}
     ) as team:
-        run_low(team)
+        team.inject('battery_fault', 'r1', severity=0.85)
         team.run(55)
         assert not alerts(team)
         assert 'the contacts are bent' in until_alert(team, 'robot_stuck', 30).text
