@@ -4,6 +4,7 @@
 """A robot's pose that fails."""
 
 import math
+import re
 
 from tests.inputs.lone_robot import lone_robot
 from tests.inputs.teams import Team
@@ -85,4 +86,4 @@ def contradictory(tmp_path):
         team.wait(2)
         team.restart(*team.robots)
         team.crosses()
-        assert team.alerts['pose_doubted'].startswith('r1, r2:')
+        assert re.findall(r'(r\d):', team.alerts['pose_doubted']) == ['r1', 'r2']

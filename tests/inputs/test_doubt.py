@@ -4,6 +4,7 @@
 """The floor of robots whose position is uncertain, and stops in a team with an old member."""
 
 import json
+import re
 
 import pytest
 from tests.inputs.ros_robot import ros_robot
@@ -51,7 +52,7 @@ def test_granted_floor_is_recalled_when_a_robot_is_put_on_it(tmp_path, has_falle
 def test_a_new_team_works_and_evacuates_although_a_whole_squad_is_off(tmp_path):
     team = Team(tmp_path, squads=3, off=('r2', 'r5'))
     team.crosses()
-    assert team.alerts['member_unheard'].startswith('r2, r5:')
+    assert re.findall(r'(r\d):', team.alerts['member_unheard']) == ['r2', 'r5']
     assert team.ask(SetEvacuation('alarm', True)).accepted
     assert team.run.ledger.duty.is_evacuating
 

@@ -137,7 +137,8 @@ def test_a_signed_team_is_restored_and_an_old_disk_stays_out(
     robots.start('r3')
 
     def are_all_doubted():
-        return any(one.code == 'pose_doubted' and 'r1, r2, r3' in one.text for one in wire.alerts)
+        texts = (one.text for one in wire.alerts if one.code == 'pose_doubted')
+        return any(all(name in text for name in ('r1', 'r2', 'r3')) for text in texts)
 
     wire.until(are_all_doubted, 'doubt about every position')
     wire.until(lambda: 'restored_tasks' in wire.warnings(), 'the alert about the open task')

@@ -88,6 +88,7 @@ def die(team):
 
 def lose_sensor(team):
     team.inject('sensor_dropout', 'r3')
+    team.run_until(lambda: team.client.status().robots['r3'].unfit_reason)
     return lambda: team.inject('mend', 'r3')
 
 
