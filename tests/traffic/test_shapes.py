@@ -12,6 +12,7 @@ from muster.core.floor.config import FloorConfig
 from muster.core.site.local_rules import Rulebook
 from muster.core.types import ConfigurationError, TaskState, separation
 from muster.execution.skills import SkillStep, Twist2D
+from muster.execution.steering import Steering
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import floor_graph_of
@@ -188,7 +189,7 @@ def test_an_operator_is_told_where_a_robot_does_not_fit(tmp_path):
 def test_the_referee_finds_a_body_that_does_not_fit_its_door(tmp_path, monkeypatch):
     monkeypatch.setattr(Rulebook, 'too_narrow', lambda *given: frozenset())
     monkeypatch.setattr('muster.skills.navigation.excess_m', lambda radius_m: 0.0)
-    monkeypatch.setattr('muster.execution.executor.excess_m', lambda radius_m: 0.0)
+    monkeypatch.setattr('muster.execution.executor.Steering', lambda *x: Steering(*x[:3], False))
     site = Site(tmp_path, two_doors(), [(0, 0)], **WIDE)
     site.submit('east')
     with pytest.raises(InvariantViolationError, match='r0 hits a wall'):
