@@ -39,6 +39,7 @@ EVERY_TURN = (
     'jobs/test_interrupted_jobs.py',
     'jobs/test_stations.py',
     'jobs/test_step_rules.py',
+    'loads/test_deliveries.py::test_an_unrecognised_load_is_reported_where_it_lies',
     'loads/test_revival.py::test_a_blank_that_another_order_has_used_is_not_fetched_again[P-aa]',
     'loads/test_revival.py::test_a_mission_whose_part_another_has_pressed_is_refused[aa]',
     'loads/test_revival.py::test_successors_go_on_whose_failure_is_on_its_way[aa]',
