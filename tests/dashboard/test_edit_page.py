@@ -212,8 +212,9 @@ def test_a_lane_is_closed_by_a_click_beside_it(page, stage):
     assert_accessible(page)
     a, b = (WORLD.places[name] for name in ('north_west', 'middle_west'))
     click_map(page, WORLD.bounds, (a.x + b.x) / 2 + 0.4, (a.y + b.y) / 2)
+    page.get_by_label('For how long').fill('20')
     asked = send(page, stage, 'Close it')
-    assert ({asked.a, asked.b}, asked.is_closed) == ({'north_west', 'middle_west'}, True)
+    assert ({asked.a, asked.b}, asked.for_s) == ({'north_west', 'middle_west'}, 1200)
 
 
 @pytest.mark.parametrize('elsewhere', ['map', 'list', 'button'])

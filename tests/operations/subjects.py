@@ -221,13 +221,17 @@ def orders_of_operators(op):
     op.do('cancel', task_id=heir)
 
 
-@covers('close_lane open_lane apply_site')
+@covers('close_lane close_lane_until open_lane apply_site')
 def site(op):
     op.is_refused('close_lane', a='west', b='east')
     op.do('close_lane', a='far', b='east')
     op.sees(lambda now: [(one.a, one.b) for one in now.closed_lanes] == [('east', 'far')])
     op.do('open_lane', a='east', b='far')
     op.sees(lambda now: not now.closed_lanes)
+    op.is_refused('close_lane_until', a='west', b='east', for_s=600)
+    op.do('close_lane_until', a='far', b='east', for_s=600)
+    op.sees(lambda now: [one.until > now.now for one in now.closed_lanes] == [True])
+    op.do('open_lane', a='east', b='far')
     assert op.team.apply_site(op.team.site().text.replace('far', 'yard')).is_applied
     op.asked.add('apply_site')  # the client's method also serves the file
     op.until(lambda: 'yard' in {one.name for one in op.team.places()})

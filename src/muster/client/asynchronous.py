@@ -431,8 +431,20 @@ class AsyncClient:
             raise InvalidRequestError(f'action: {action!r} is none of {actions}')
         return await self.request(types.SteerLearning(_id(request_id), action))
 
-    async def close_lane(self, a: str, b: str, *, request_id: str | None = None) -> Response:
-        """Close the lane between two neighbouring places."""
+    async def close_lane(
+        self,
+        a: str,
+        b: str,
+        *,
+        request_id: str | None = None,
+        for_s: float | None = None,
+        until: float | None = None,
+    ) -> Response:
+        """Close the lane between two neighbouring places. It opens again by itself after `for_s`
+        seconds or at the team time `until`, if one is given."""
+        if for_s is not None or until is not None:
+            end = for_s or 0.0, until or 0.0
+            return await self.request(types.CloseLaneUntil(_id(request_id), a, b, *end))
         return await self.request(types.SetLane(_id(request_id), a, b, True))
 
     async def open_lane(self, a: str, b: str, *, request_id: str | None = None) -> Response:

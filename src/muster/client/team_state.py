@@ -25,7 +25,15 @@ from muster.core.alerts import OF_THE_LEADER, TEAM, Cause, OpenAlert, Subject
 from muster.core.coordinator.base.views import Controls, RobotSummary, RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.remedies import Remedy
-from muster.core.types import STOPPED, GroupId, RobotId, SavedJob, ScheduleStatus, TaskId
+from muster.core.types import (
+    STOPPED,
+    ClosureEnd,
+    GroupId,
+    RobotId,
+    SavedJob,
+    ScheduleStatus,
+    TaskId,
+)
 from muster.invariants.record import Record
 
 Position: TypeAlias = tuple[int, int]
@@ -297,6 +305,9 @@ class TeamState:
             is_evacuating=status.is_evacuating,
             paused=status.paused,
             closed_lanes=tuple((one.a, one.b) for one in status.closed_lanes),
+            closure_ends=tuple(
+                ClosureEnd((x.a, x.b), x.until) for x in status.closed_lanes if x.until
+            ),
             help=status.help,
             vehicles=status.vehicles,
             is_shut_down=status.is_shut_down,

@@ -80,6 +80,8 @@ class Closure(msgspec.Struct, frozen=True):
 
     a: str
     b: str
+    until: float = 0.0
+    """[s] team time at which it opens by itself; 0 if it does not."""
 
 
 class Status(msgspec.Struct, frozen=True, kw_only=True):

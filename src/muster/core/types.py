@@ -587,6 +587,32 @@ class SetLane(msgspec.Struct, frozen=True, tag='set_lane'):
     is_closed: bool
 
 
+class CloseLaneUntil(msgspec.Struct, frozen=True, tag='close_lane_until'):
+    """A lane is closed, and opens again by itself. Give one of `for_s` and `until`."""
+
+    request_id: RequestId
+    a: str
+    b: str
+    for_s: float = 0.0
+    until: float = 0.0
+    """[s] team time."""
+
+
+class ClosureEnd(msgspec.Struct, frozen=True):
+    """When a closed lane opens by itself."""
+
+    lane: tuple[str, str]
+    until: float
+    """[s] team time. It moves with each correction of that, so the time left stays."""
+    date: float = 0.0
+    """[s] team time, if the end was given as a date. The closure also lasts until then."""
+
+    @property
+    def opens_at(self) -> float:
+        """[s] team time."""
+        return max(self.until, self.date)
+
+
 class ApplySite(msgspec.Struct, frozen=True, tag='apply_site'):
     """The team is to work with another world file, which robots fetch by its hash."""
 
@@ -979,6 +1005,7 @@ Request: TypeAlias = (
     | Patch
     | TakeBack
     | SetLane
+    | CloseLaneUntil
     | ApplySite
     | Leave
     | SetPause

@@ -39,6 +39,7 @@ from muster.core.ledger.commands import (
     DismissRobot,
     DissolveUnit,
     EnableFeatures,
+    EndClosure,
     EndTask,
     FailTask,
     FireSchedule,
@@ -118,6 +119,7 @@ from muster.core.time_steps import Cause, TimeStep
 from muster.core.types import (
     Blocker,
     Cargo,
+    ClosureEnd,
     Crossing,
     Delivery,
     Duty,
@@ -256,6 +258,7 @@ class Dice:
             TakeOrders: lambda: TakeOrders(self.orders(one(TASKS), number(1, 3)), at),
             ReturnTask: lambda: ReturnTask(task, number(0, 3), why, at),
             FollowLanes: lambda: FollowLanes(one(((), (DOCKS,))), at),
+            EndClosure: lambda: EndClosure(ClosureEnd(DOCKS, at), at),
             SetBlockers: lambda: SetBlockers(
                 one(((), (Blocker(robot, 'lost', Pose2D(1.0, 2.0), (DOCKS,)),))), at
             ),

@@ -53,6 +53,7 @@ STAMPS = {
     r'^(tasks.loads|tasks.cargo|loads|alerts|acknowledgements)': 'history, which keeps its order',
     r'^tasks.findings': 'its time is read only as it arrives',
     r'^stated.at': 'it is compared only with the corrections',
+    r'^closure_ends.date': 'a date stays a date; `until` moves',
     r'^stations.command.issued_at': 'it identifies the command; `clock_shift_s` moves',
     r'^duty.crossings.since': "it is of a robot's steady clock",
     r'^reservations.deadline_s': 'it only orders a queue',

@@ -45,6 +45,7 @@ def status(link: Link) -> Job[Status]:
     yield from link.until(lambda: link.has_heard_all, link.statuses_due_s)
     observer, told = link.observer, link.observer.controls
     assert observer.team is not None
+    ends = {one.lane: one.opens_at for one in told.closure_ends}
     return Status(
         now=link.now,
         team=observer.team,
@@ -54,7 +55,7 @@ def status(link: Link) -> Job[Status]:
         paused=told.paused,
         is_shut_down=told.is_shut_down,
         help=told.help,
-        closed_lanes=tuple(Closure(*lane) for lane in told.closed_lanes),
+        closed_lanes=tuple(Closure(*lane, ends.get(lane, 0.0)) for lane in told.closed_lanes),
         vehicles=told.vehicles,
         stations=told.stations,
         ledger=observer.ledger,

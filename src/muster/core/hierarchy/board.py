@@ -48,6 +48,7 @@ def draw_board(
             is_absence_planned=replica.ledger.duty.shutdown is not None,
             help=replica.ledger.duty.inbox,
             closed_lanes=tuple(sorted(replica.ledger.closed_lanes)),
+            closure_ends=replica.ledger.closure_ends,
             acknowledgements=replica.ledger.acknowledgements,
             deliveries=replica.ledger.deliveries,
             sites=replica.ledger.duty.sites,

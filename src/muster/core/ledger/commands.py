@@ -23,6 +23,7 @@ from muster.core.types import (
     UNREADABLE,
     Blocker,
     Cargo,
+    ClosureEnd,
     Crossing,
     DeadSpot,
     Delivery,
@@ -90,6 +91,13 @@ class TakeBackTask(msgspec.Struct, frozen=True, tag='take_back'):
 
     request_id: RequestId
     task_id: TaskId
+    at: float
+
+
+class EndClosure(msgspec.Struct, frozen=True, tag='end_closure'):
+    """The time of a closure is over."""
+
+    end: ClosureEnd
     at: float
 
 
@@ -878,6 +886,7 @@ Command: TypeAlias = (
     | AmendTask
     | TakeBackTask
     | SetLane
+    | EndClosure
     | SetSite
     | SetBlockers
     | SetFloor

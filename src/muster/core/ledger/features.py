@@ -109,6 +109,8 @@ class Feature(enum.IntFlag):
     """A deadline that was given as a date stays, even if a correction of team time passes it."""
     REVISIONS = enum.auto()
     """`SaveJob.if_match` and `SetSchedule.if_match`."""
+    CLOSURE_ENDS = enum.auto()
+    """The request `CloseLaneUntil` and the command `EndClosure`."""
 
 
 _ALL = sum(Feature)

@@ -27,6 +27,7 @@ from muster.core.formats import SNAPSHOT, version_of
 from muster.core.ledger import (
     alerts,
     blockers,
+    closure_ends,
     commands,
     controls,
     demand,
@@ -79,6 +80,7 @@ SECTIONS = (
     sites.SECTION,
     blockers.SECTION,
     blockers.LANES,
+    closure_ends.SECTION,
     floor.SECTION,
     floor.RADIO,
     floor.VEHICLES,

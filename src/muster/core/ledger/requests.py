@@ -276,6 +276,7 @@ def _in_doubt(spec: TaskSpec) -> TaskSpec:
 def set_lane(state: LedgerState, command: SetLane) -> Applied:
     """Close or open the way between two neighbouring places."""
     between = lane(command.a, command.b)
+    state.closure_ends = tuple(one for one in state.closure_ends if one.lane != between)
     if command.is_closed:
         state.closed_lanes |= {between}
     else:

@@ -43,6 +43,7 @@ from muster.core.time_steps import Stated, TimeStep
 from muster.core.types import (
     Acknowledgement,
     Blocker,
+    ClosureEnd,
     Delivery,
     Duty,
     GroupId,
@@ -259,6 +260,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     vehicles: dict[RobotId, VehicleRecord] | msgspec.UnsetType = msgspec.UNSET
     stated: dict[TaskId, dict[str, Stated]] | msgspec.UnsetType = msgspec.UNSET
     jobs: tuple[SavedJob, ...] | msgspec.UnsetType = msgspec.UNSET
+    closure_ends: tuple[ClosureEnd, ...] | msgspec.UnsetType = msgspec.UNSET
     alerts: tuple[OpenAlert, ...] | msgspec.UnsetType = msgspec.UNSET
     kept_work: dict[RobotId, KeptWork] | msgspec.UnsetType = msgspec.UNSET
     restarted: dict[RobotId, float] | msgspec.UnsetType = msgspec.UNSET
@@ -334,6 +336,7 @@ class LedgerState:
         self.docks_above: dict[str, tuple[RobotId, ...]] = {}
         """Who wants each dock, by that word."""
         self.closed_lanes: frozenset[Lane] = frozenset()
+        self.closure_ends: tuple[ClosureEnd, ...] = ()
         self.blockers: tuple[Blocker, ...] = ()
         self.crowding = 0.0
         """[robots/m] in the aisles."""

@@ -49,6 +49,8 @@ class Team(Protocol):
     """What a check knows of the team, however many squads it has."""
 
     ledger: Ledger
+    now: float
+    """[s] team time."""
 
     @property
     def roadmap(self) -> Roadmap: ...

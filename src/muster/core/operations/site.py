@@ -8,8 +8,10 @@ from __future__ import annotations
 from functools import partial
 
 from muster.core import types
+from muster.core.ledger.features import Feature
 from muster.core.operations.row import Cli, Http, Operation, Role, Team
 from muster.core.site.rules import lane
+from muster.core.time_steps import LATEST_DATE
 
 
 def _is_lane(request: types.SetLane, team: Team) -> str:
@@ -22,6 +24,17 @@ def _is_lane(request: types.SetLane, team: Team) -> str:
     if lane(a, b) not in team.roadmap.lanes:
         return f'lane: the roadmap has no lane between {a} and {b}'
     return ''
+
+
+def _has_an_end(request: types.CloseLaneUntil, team: Team) -> str:
+    left_s = request.until - team.now if request.until else request.for_s
+    if bool(request.for_s) == bool(request.until):
+        return 'a closure that ends needs either for_s or until, and not both'
+    if not left_s > 0:
+        return 'the end of the closure has passed; give a later one, or open the lane'
+    if not request.for_s + request.until < LATEST_DATE:
+        return 'the end of the closure is too far away; give seconds, and not milliseconds'
+    return _is_lane(types.SetLane(request.request_id, request.a, request.b, True), team)
 
 
 _lane = partial(
@@ -43,13 +56,16 @@ ROWS = (
     _lane(
         'close_lane',
         fixed={'is_closed': True},
-        cli=Cli(
-            'lane close',
-            'lane between {a} and {b} closed',
-            'Close the lane between A and B.\n\n'
-            'Robots plan their routes again at once, and a robot that is on the lane leaves it by '
-            'the nearer end. Tasks that need the lane wait until it is opened.',
-        ),
+        cli=Cli('lane close', 'lane between {a} and {b} closed'),
+    ),
+    Operation(
+        'close_lane_until',
+        types.CloseLaneUntil,
+        Role.OPERATOR,
+        feature=Feature.CLOSURE_ENDS,
+        check=_has_an_end,
+        http=Http('POST', '/lanes/{a}/{b}/close', 'Close a lane for a while, or until a time.'),
+        cli=Cli('lane close --until', 'lane between {a} and {b} closed for a while'),
     ),
     _lane(
         'open_lane',

@@ -111,6 +111,7 @@ def incident_row(incident: Incident) -> Document:
 
 def controls_row(controls: Controls) -> Document:
     """What operators have set."""
+    ends = {'|'.join(one.lane): round(one.opens_at, 1) for one in controls.closure_ends}
     return {
         'is_evacuating': controls.is_evacuating,
         **({'is_shut_down': True} if controls.is_shut_down else {}),
@@ -120,6 +121,7 @@ def controls_row(controls: Controls) -> Document:
             else {}
         ),
         'paused': list(controls.paused),
+        **({'closure_ends': ends} if ends else {}),
         **({'in_order': list(controls.in_order)} if controls.in_order else {}),
         'help': [{name: getattr(one, name) for name in _OF_HELP} for one in controls.help],
         'sites': [

@@ -22,6 +22,7 @@ from muster.core.stops.table import OpenStop
 from muster.core.types import (
     WITNESS,
     Acknowledgement,
+    ClosureEnd,
     Delivery,
     GroupId,
     HelpRequest,
@@ -229,6 +230,7 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     is_evacuating: bool = False
     paused: tuple[RobotId, ...] = ()
     closed_lanes: tuple[tuple[str, str], ...] = ()
+    closure_ends: tuple[ClosureEnd, ...] = ()
     acknowledgements: tuple[Acknowledgement, ...] = ()
     deliveries: tuple[Delivery, ...] = ()
     help: tuple[HelpRequest, ...] = ()

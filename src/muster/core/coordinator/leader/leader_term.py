@@ -36,6 +36,7 @@ from muster.core.coordinator.status.stations import due_review, given_up_loads
 from muster.core.ledger import safe_rules
 from muster.core.ledger.commands import (
     EnableFeatures,
+    EndClosure,
     NoteHelp,
     NoteStartUp,
     SetBlockers,
@@ -186,6 +187,8 @@ class LeaderTerm(abc.ABC):
             self._replica.propose('blockers', SetBlockers(blockers, now.node))
         if review := due_review(self._config, self._ledger, now.node, added):
             self._replica.propose('stations', review)
+        for end in (one for one in self._ledger.closure_ends if one.opens_at <= now.node):
+            self._replica.propose(f'closure {end.lane}', EndClosure(end, now.node))
         for load in given_up_loads(self._ledger, lambda robot: self._is_lost(robot, now)):
             self._replica.propose(f'load {load.cargo.name}', load)
         for one in due_occurrences(self._ledger, self._config, now.node):

@@ -27,6 +27,7 @@ from muster.core.types import (
     Amend,
     ApplySite,
     Check,
+    CloseLaneUntil,
     Patch,
     Pose2D,
     Request,
@@ -40,7 +41,7 @@ from muster.core.types import (
 
 MOST_CONFLICTS = 20
 """The conflicts that one refusal lists. The ledger keeps its text."""
-NAMING_PLACES = (Submit, Amend, Patch, Check, SaveJob, SetSchedule, SetLane)
+NAMING_PLACES = (Submit, Amend, Patch, Check, SaveJob, SetSchedule, SetLane, CloseLaneUntil)
 """The requests that are judged by the map."""
 
 
@@ -53,7 +54,7 @@ def with_present_names(request: Request, ledger: Ledger) -> Request:
             return replace(request, spec=renamed_spec(request.spec, names))
         case SetSchedule(schedule=one):
             return replace(request, schedule=replace(one, spec=renamed_spec(one.spec, names)))
-        case SetLane(a=a, b=b):
+        case SetLane(a=a, b=b) | CloseLaneUntil(a=a, b=b):
             return replace(request, a=names.get(a, a), b=names.get(b, b))
     return request
 
