@@ -499,7 +499,7 @@ class FloorService:
         if walker.is_silent and walker.may_move:
             return False
         is_cleared = walker.is_silent and (hold is None or hold.is_cleared)
-        return is_cleared or not self._belongs(robot, top)
+        return is_cleared or (top.ledger.knows_members and not self._belongs(robot, top))
 
     def _answer(self, controller: TrafficController, top: Replica, now: float) -> None:
         """Send news at once, and otherwise a sign of life. No entry is under way."""

@@ -548,10 +548,14 @@ class LedgerState:
         """Return whether a body belongs to the team, or still has floor in the team's ledger."""
         return name in self.floor or self._is_in_team(name)
 
+    @property
+    def knows_members(self) -> bool:
+        """False in a new team, until its first leader has recorded who belongs to it."""
+        return bool(self.is_of_units or self.members)
+
     def former_members(self) -> set[RobotId]:
         """Return the robots that hold floor although they do not belong to the team."""
-        is_founded = self.is_of_units or self.members
-        return {name for name in self.floor if is_founded and not self._is_in_team(name)}
+        return {name for name in self.floor if self.knows_members and not self._is_in_team(name)}
 
     def has_left(self, name: RobotId) -> bool:
         """Return whether a robot has belonged to the team, and does so no more."""
