@@ -43,7 +43,7 @@ def test_places_skills_the_map_and_closures_are_those_of_the_team(client, call, 
     assert World.model_validate(client.site_map()).model_dump() == world.model_dump()
     client.close_lane('b', 'a')
     assert client.closures() == [Closure('a', 'b')]
-    assert call('GET', '/closures').json() == {'closures': [{'a': 'a', 'b': 'b'}]}
+    assert call('GET', '/closures').json() == {'closures': [{'a': 'a', 'b': 'b', 'until': 0}]}
 
 
 def test_vehicles_are_listed_with_their_base(client, tmp_path):
