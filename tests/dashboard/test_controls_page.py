@@ -30,6 +30,7 @@ from muster.core.types import (
     Acknowledgement,
     ChargeNow,
     ClearFloor,
+    OrderTasks,
     Pause,
     PauseRobot,
     SavedJob,
@@ -38,7 +39,7 @@ from muster.core.types import (
     Submit,
 )
 
-from .page_hands import open_tab, playwright
+from .page_hands import assert_accessible, open_tab, playwright
 from .page_stage import KEY, PageStage
 from .test_help_page import STUCK, ask
 from .test_page import Show, browser, complaints, page, stage  # noqa: F401
@@ -265,3 +266,33 @@ def test_behind_a_proxy_the_team_appears_after_the_sign_in(browser):
         page.locator('#sign-in input').fill(KEY.token)
         page.keyboard.press('Enter')
         expect(page.locator('#team-name')).to_have_text('invented')
+
+
+@pytest.mark.browser
+def test_waiting_tasks_are_ordered_by_keyboard_on_a_phone(page, stage):
+    page.set_viewport_size({'width': 390, 'height': 800})
+    show = Show(stage)
+    shown = show.document.write(show.team)
+    a, b, c = ids = ['task_0101', 'task_0102', 'task_0103']
+    task = {'kind': 'go_to', 'stops': ['dock'], 'state': 'AWARDED', 'crew': ['g1_3']}
+    waiting = {
+        'tasks': shown['tasks'] | dict.fromkeys(ids, task | {'priority': 100, 'submitted': 1}),
+        'robots': shown['robots'] | {'g1_3': shown['robots']['g1_3'] | {'queue': ids}},
+    }
+    show.go_on(**waiting)
+    open_tab(page, 'robots')
+    page.locator('.robot-row', has_text='g1_3').click()
+    page.get_by_label('Move 0103 up').focus()
+    page.keyboard.press('Enter')
+    page.keyboard.press('Enter')
+    expect(page.locator('.queue li').first).to_contain_text('0103')
+    expect(page.get_by_label('Move 0101 down')).to_be_in_viewport(ratio=1)
+    assert_accessible(page)
+    with page.expect_response('**/requests'):
+        page.get_by_text('Use this order').click()
+    show.team.controls = Controls(sequences={'g1_3': (c, a, b)})
+    show.go_on(**waiting)
+    expect(page.locator('.queue li', has_text='by hand')).to_have_count(3)
+    with page.expect_response('**/requests'):
+        page.get_by_text('Let the team order them').click()
+    assert [one.tasks for one in asked(stage, OrderTasks)] == [(c, a, b), ()]

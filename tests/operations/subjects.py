@@ -221,6 +221,19 @@ def orders_of_operators(op):
     op.do('cancel', task_id=heir)
 
 
+@covers('order_tasks')
+def order_by_hand(op):
+    later = walk('west', robot='r2', earliest_start_s=op.team.now() + 3600)
+    first, second = (op.do('submit', spec=later) for _ in range(2))
+    op.is_refused('order_tasks', robot='r1', tasks=(second, first))
+    op.do('order_tasks', robot='r2', tasks=(second, first))
+    op.sees(lambda now: now.task_orders == {'r2': (second, first)})
+    op.do('order_tasks', robot='r2', tasks=())
+    op.sees(lambda now: not now.task_orders)
+    for task in (first, second):
+        op.do('cancel', task_id=task)
+
+
 @covers('close_lane close_lane_until open_lane apply_site')
 def site(op):
     op.is_refused('close_lane', a='west', b='east')

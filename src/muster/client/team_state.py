@@ -308,6 +308,7 @@ class TeamState:
             closure_ends=tuple(
                 ClosureEnd((x.a, x.b), x.until) for x in status.closed_lanes if x.until
             ),
+            sequences=status.task_orders,
             help=status.help,
             vehicles=status.vehicles,
             is_shut_down=status.is_shut_down,

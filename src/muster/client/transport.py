@@ -106,6 +106,8 @@ class Status(msgspec.Struct, frozen=True, kw_only=True):
     """Of all but `robots`."""
     reports: dict[RobotId, Freshness] = {}
     """Of each of `robots`, which has the last report of a silent robot too."""
+    task_orders: dict[RobotId, tuple[TaskId, ...]] = {}
+    """The open tasks that operators have put into an order, by robot."""
 
 
 class Condition(msgspec.Struct, frozen=True):

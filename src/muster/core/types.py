@@ -709,6 +709,14 @@ class SetInOrder(msgspec.Struct, frozen=True, tag='set_in_order'):
     is_in_order: bool = True
 
 
+class OrderTasks(msgspec.Struct, frozen=True, tag='order_tasks'):
+    """A robot is to do these waiting tasks first, and in this order. None ends such an order."""
+
+    request_id: RequestId
+    robot: RobotId
+    tasks: tuple[TaskId, ...]
+
+
 class TakeControl(msgspec.Struct, frozen=True, tag='take_control'):
     """A robot is to stand, and move only as the operator drives it, until it is given back."""
 
@@ -733,6 +741,8 @@ class RobotOrders(msgspec.Struct, frozen=True, omit_defaults=True):
     is_in_order: bool = False
     control: HelpRequest | None = None
     """Set while a person has control of the robot. It is a request without a task."""
+    sequence: tuple[TaskId, ...] = ()
+    """The open tasks that an operator has put into an order; see `ledger.sequences`."""
 
 
 class PauseRobot(msgspec.Struct, frozen=True, tag='pause_robot'):
@@ -1036,6 +1046,7 @@ Request: TypeAlias = (
     | ReportCommand
     | ChargeNow
     | SetInOrder
+    | OrderTasks
     | TakeControl
     | Revive
 )

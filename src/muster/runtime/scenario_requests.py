@@ -56,6 +56,13 @@ def check_request(operation: str, arguments: dict[str, Any], tasks: Collection[s
         raise ValueError(f'arguments: {error}; {operation} takes {names}') from None
     except ValueError as error:
         raise ValueError(f'arguments: {error}') from None
-    task = arguments.get('task_id')
-    if task is not None and str(task) not in tasks and not task_number(str(task)):
-        raise ValueError(f'arguments.task_id is {task!r}: give the name of a task, or its id')
+    for field, task in named_tasks(arguments):
+        if str(task) not in tasks and not task_number(str(task)):
+            raise ValueError(f'arguments.{field} is {task!r}: give the name of a task, or its id')
+
+
+def named_tasks(arguments: Mapping[str, Any]) -> list[tuple[str, Any]]:
+    """Return the tasks that a request is about, each with its field."""
+    listed = arguments.get('tasks')
+    found = [(f'tasks[{n}]', x) for n, x in enumerate(listed)] if isinstance(listed, list) else []
+    return found if arguments.get('task_id') is None else [('task_id', arguments['task_id'])]

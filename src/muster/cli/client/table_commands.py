@@ -40,7 +40,9 @@ def _command(
 
     parameters: list[click.Parameter] = [
         *(
-            click.Argument([key], type=_click_type(one.type))
+            click.Argument([key], nargs=-1)
+            if one.type == tuple[str, ...]
+            else click.Argument([key], type=_click_type(one.type))
             for key, one in names.items()
             if one.required
         ),

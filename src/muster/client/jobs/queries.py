@@ -58,6 +58,7 @@ def status(link: Link) -> Job[Status]:
         closed_lanes=tuple(Closure(*lane, ends.get(lane, 0.0)) for lane in told.closed_lanes),
         vehicles=told.vehicles,
         stations=told.stations,
+        task_orders=told.sequences,
         ledger=observer.ledger,
         reports={name: observer.report(name) for name in observer.robots},
     )

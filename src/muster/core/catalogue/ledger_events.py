@@ -302,7 +302,7 @@ LEDGER_EVENTS = {
         'leader', '`subject` finishes its task and goes home', reach='duty'
     ),
     'robot_ordered': EventKind(
-        'leader', '`subject` is to charge, to work in order, or to be driven', reach='duty'
+        'leader', '`subject` is to charge, to work in some order, or to be driven', reach='duty'
     ),
     'robot_taken': EventKind(
         'leader',

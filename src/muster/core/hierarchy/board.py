@@ -59,6 +59,7 @@ def draw_board(
             in_order=tuple(
                 name for name, one in replica.ledger.duty.robot_orders.items() if one.is_in_order
             ),
+            sequences=replica.ledger.sequences,
             without_radio=motion_bounds(replica.ledger),
         ),
     )

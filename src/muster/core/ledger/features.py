@@ -111,6 +111,8 @@ class Feature(enum.IntFlag):
     """`SaveJob.if_match` and `SetSchedule.if_match`."""
     CLOSURE_ENDS = enum.auto()
     """The request `CloseLaneUntil` and the command `EndClosure`."""
+    SEQUENCES = enum.auto()
+    """The request `OrderTasks`, and `RobotOrders.sequence`."""
 
 
 _ALL = sum(Feature)

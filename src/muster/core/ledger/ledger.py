@@ -42,6 +42,7 @@ from muster.core.ledger import (
     rollouts,
     safe_rules,
     schedules,
+    sequences,
     sites,
     task_section,
     time_steps,
@@ -111,7 +112,7 @@ class Ledger(LedgerState):
 
     def apply(self, command: commands.Command) -> Applied:
         """Change the state by one committed command."""
-        answers = len(self.requests)
+        answers, ordered = len(self.requests), self.sequences
         # A recovery is dated by the operator's clock.
         if self.all_have(Feature.TIME_STEPS) and not isinstance(command, commands.RecoverTeam):
             self.last_stamp = getattr(command, 'at', 0.0) or self.last_stamp
@@ -131,6 +132,8 @@ class Ledger(LedgerState):
         if self.stations:
             schedules.count_failures(self, result)
         result = missions.with_cleanups(self, result)
+        if (ordered or self.sequences) and (result.changes or ordered != self.sequences):
+            result = sequences.with_sequences(self, result, ordered)
         return with_jobs(self, result) if self.changed_jobs or self.loads.has_moves else result
 
     def contents(self) -> LedgerContents:

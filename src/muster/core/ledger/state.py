@@ -14,7 +14,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, KeysView, Mapping
 from itertools import filterfalse, islice
 from operator import attrgetter
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 
 import msgspec
 
@@ -214,6 +214,22 @@ class ScheduleEntry(msgspec.Struct, frozen=True):
     """How many tasks of a standing order have failed in a row."""
 
 
+LONGEST_SEQUENCE = 64
+"""Tasks that an operator can put into one order."""
+
+
+class Turn(NamedTuple):
+    """The place of a task in a robot's sequence."""
+
+    robot: RobotId
+    place: int
+
+    @property
+    def priority(self) -> int:
+        """Above any that a task can have, and the higher the sooner its turn comes."""
+        return 256 + LONGEST_SEQUENCE - self.place
+
+
 class LedgerContents(msgspec.Struct, frozen=True):
     """A ledger as its snapshot holds it."""
 
@@ -382,6 +398,8 @@ class LedgerState:
         """Who keeps the ledger of the group above; empty while they are those of the team file."""
         self.has_successors = False
         """If not, no task inherits urgency, and hot loops need not ask."""
+        self._ordered: tuple[object, dict[RobotId, tuple[TaskId, ...]], dict[TaskId, Turn]]
+        self._ordered = None, {}, {}
 
     def rebuild_indexes(self) -> None:
         """Derive all that is not stored, after the stored fields were replaced."""
@@ -493,6 +511,37 @@ class LedgerState:
         return msgspec.structs.replace(
             task, spec=msgspec.structs.replace(task.spec, priority=priority)
         )
+
+    @property
+    def sequences(self) -> dict[RobotId, tuple[TaskId, ...]]:
+        """The tasks that operators have put into an order, by robot."""
+        if self._ordered[0] is not (orders := self.duty.robot_orders):
+            found = {robot: one.sequence for robot, one in orders.items() if one.sequence}
+            turns = {x: Turn(k, n) for k, one in found.items() for n, x in enumerate(one)}
+            self._ordered = orders, found, turns
+        return self._ordered[1]
+
+    @property
+    def turns(self) -> dict[TaskId, Turn]:
+        """The same, by task."""
+        return self._ordered[2] if self.sequences else {}
+
+    def turn_of_task(self, task: Task) -> Turn | None:
+        """None also if another robot has the task, which only its squad knows."""
+        turn = self.turns.get(task.id)
+        is_elsewhere = turn and task.is_held and not self.is_of_units and task.robot != turn.robot
+        return None if is_elsewhere else turn
+
+    def ordered_before(self, task: Task) -> list[TaskId]:
+        """The tasks of its sequence that a task waits for, including those that a squad lacks."""
+        turn = self.turn_of_task(task)
+        return [
+            task_id
+            for task_id in (self.sequences[turn.robot][: turn.place] if turn else ())
+            if (one := self.tasks.get(task_id)) is None
+            or one.is_returned
+            or (not one.state.is_final and self.turn_of_task(one))
+        ]
 
     def held_tasks(self) -> list[Task]:
         """Tasks that some robot has and has not ended, oldest first."""

@@ -9,6 +9,8 @@ from functools import partial
 from typing import Protocol
 
 from muster.core import types
+from muster.core.ledger.features import Feature
+from muster.core.ledger.state import LONGEST_SEQUENCE
 from muster.core.operations.row import Cli, Http, Operation, Role, Team
 from muster.core.text import no_such_robot
 
@@ -33,6 +35,22 @@ def _can_charge(request: types.ChargeNow, team: Team) -> str:
             'and `motion.charge_w`'
         )
     return _is_member(request, team)
+
+
+def _can_order(request: types.OrderTasks, team: Team) -> str:
+    robot, named, ledger = request.robot, request.tasks, team.ledger
+    if reason := _is_member(request, team):
+        return reason
+    if len(named) > LONGEST_SEQUENCE:
+        return f'tasks: {len(named)} are too many; name the first {LONGEST_SEQUENCE} at most'
+    if twice := next((one for one in named if named.count(one) > 1), ''):
+        return f'tasks: {twice!r} is named twice; name each task once'
+    for task in filter(None, map(ledger.tasks.get, named if ledger.is_of_units else ())):
+        squad = team.squads.get(task.robot, (robot,))
+        holder = team.holder_of(task.id) or (robot if robot in squad else task.robot)
+        if task.is_held and holder != robot:
+            return f'{task.id} is with {holder}; leave it out'
+    return ''
 
 
 def _can_leave(request: types.Leave, team: Team) -> str:
@@ -182,6 +200,19 @@ ROWS = (
         fixed={'is_in_order': False},
         http=Http('DELETE', '/robots/{robot}/in-order', "Let the team order a robot's tasks."),
         cli=Cli('robot in-order --off', '{robot} works as planned', 'Let the team order them.'),
+    ),
+    _order(
+        'order_tasks',
+        types.OrderTasks,
+        feature=Feature.SEQUENCES,
+        check=_can_order,
+        http=Http('PUT', '/robots/{robot}/order', "Put a robot's waiting tasks into an order."),
+        cli=Cli(
+            'robot order',
+            '{robot} has its new order',
+            'Have ROBOT do the waiting TASKS first, and in this order.\n\n'
+            'This replaces its previous order. Without TASKS, the team plans them again.',
+        ),
     ),
     _order(
         'take_control',

@@ -51,6 +51,8 @@ class Team(Protocol):
     ledger: Ledger
     now: float
     """[s] team time."""
+    holder_of: Callable[[TaskId], RobotId]
+    """Gives the robot that has a task before it, if the leader of a squad has reported that."""
 
     @property
     def roadmap(self) -> Roadmap: ...

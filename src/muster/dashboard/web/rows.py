@@ -111,6 +111,7 @@ def incident_row(incident: Incident) -> Document:
 
 def controls_row(controls: Controls) -> Document:
     """What operators have set."""
+    ordered = controls.sequences
     ends = {'|'.join(one.lane): round(one.opens_at, 1) for one in controls.closure_ends}
     return {
         'is_evacuating': controls.is_evacuating,
@@ -123,6 +124,7 @@ def controls_row(controls: Controls) -> Document:
         'paused': list(controls.paused),
         **({'closure_ends': ends} if ends else {}),
         **({'in_order': list(controls.in_order)} if controls.in_order else {}),
+        **({'sequences': {k: list(x) for k, x in ordered.items()}} if ordered else {}),
         'help': [{name: getattr(one, name) for name in _OF_HELP} for one in controls.help],
         'sites': [
             {'version': one.number, 'name': one.file.name, 'by': one.by, 'at': one.at}

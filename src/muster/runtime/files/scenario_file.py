@@ -260,7 +260,7 @@ class RequestEntry(_Timed):
     operation: str
     """One of the [operations](docs/reference/files.md#operations-of-a-scenario)."""
     arguments: dict[str, Any] = Field(default_factory=dict)
-    """By name. A `task_id` may be the name of one of the scenario's tasks."""
+    """By name. A `task_id`, and each of `tasks`, may name one of the scenario's tasks."""
 
 
 class MachineEntry(Strict):

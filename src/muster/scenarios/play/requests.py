@@ -22,7 +22,7 @@ from muster.client.transport import Transport
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import MusterError, RequestId, Response, TaskId
 from muster.runtime.files.scenario_file import RequestEntry
-from muster.runtime.scenario_requests import OF_WORK, is_call
+from muster.runtime.scenario_requests import OF_WORK, is_call, named_tasks
 from muster.scenarios.play.director import Director
 from muster.scenarios.play.machines import MachinePlayer
 
@@ -74,7 +74,8 @@ class RequestPlayer:
         """Begin what is due once its tasks have been submitted, and return the new outcomes."""
         self._machines.step(now)
         for at in list(itertools.takewhile(lambda at: at <= now, self._due)):
-            named = self._tasks & {x.arguments.get('task_id') for x in self._due[at].values()}
+            due = self._due[at].values()
+            named = self._tasks & {x for one in due for _, x in named_tasks(one.arguments)}
             if all(self._prefix + name in answers for name in named):
                 ids = {name: answers[self._prefix + name].task_id for name in named}
                 self._start(self._make_all(self._due.pop(at), ids))
@@ -89,6 +90,8 @@ class RequestPlayer:
             arguments, task_id, problem = dict(entry.arguments), '', ''
             if arguments.get('task_id') in ids:
                 arguments['task_id'] = ids[arguments['task_id']]
+            if entry.operation == 'order_tasks':
+                arguments['tasks'] = [ids.get(one, one) for one in arguments['tasks']]
             try:
                 answer = await self._make(
                     entry.operation, f'{self._prefix}request.{number}', arguments

@@ -253,6 +253,8 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     """The committed emergency stops."""
     in_order: tuple[RobotId, ...] = ()
     """Robots that do their tasks in the order of arrival."""
+    sequences: dict[RobotId, tuple[TaskId, ...]] = {}
+    """The open tasks that operators have put into an order, by robot."""
     fallen: tuple[RobotId, ...] | None = None
     """Robots that lie on the floor, also silent ones; None from a leader that cannot tell."""
     on_floor: tuple[RobotId, ...] | None = None

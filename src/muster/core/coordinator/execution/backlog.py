@@ -114,7 +114,10 @@ class Backlog:
         one: a batch is being planned, or an urgent task that it could do has not begun."""
         spec = self._replica.ledger.promoted(chosen).spec
         is_tied = chosen.sets_out_together or bool(chosen.hand_over)
-        if spec.priority >= HIGH_PRIORITY or spec.deadline_s or is_tied:
+        if self._state.has_lease and self._has_just_ended_a_turn():
+            return True
+        is_ordered = self._replica.ledger.turn_of_task(chosen)
+        if spec.priority >= HIGH_PRIORITY or spec.deadline_s or is_tied or is_ordered:
             self._standby_until = None
             return False
         if self._state.has_lease and self._has_just_freed_better(chosen):
@@ -144,6 +147,12 @@ class Backlog:
             for before in task.spec.predecessors
             if ledger.priority_of(task) > ledger.priority_of(chosen)
         )
+
+    def _has_just_ended_a_turn(self) -> bool:
+        """Whether the sequence goes on once the ledger has recorded the end of a task."""
+        ledger, claims = self._replica.ledger, self._state.claims
+        tasks = map(ledger.index.open.get, ledger.sequences.get(self._config.me, ())[:-1])
+        return any(one and claims.has_ended(one.id, one.attempt) for one in tasks)
 
     def standby(self, now: Instant) -> Wait | None:
         """The wait of the robot's tasks while it stays free for an urgent one."""
@@ -187,6 +196,7 @@ class Backlog:
             or self._alone.has_done(task.id)
             or self._state.claims.has_ended(task.id, task.attempt)
             or self._state.pledges.binds(task.id, task.attempt)
+            or self._replica.ledger.ordered_before(task)
             or any(tasks[one].state is not TaskState.DONE for one in task.spec.predecessors)
         )
 

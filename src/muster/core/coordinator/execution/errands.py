@@ -154,7 +154,8 @@ class Errands:
         if self.state.is_present():
             able = self.tools.equipped(able, running, has_promised)
         if self._ledger.duty.orders_of(self._config.me).is_in_order and not together:
-            free = able = sorted(able, key=lambda one: task_number(one.id))[:1]
+            first = [*filter(self._ledger.turn_of_task, able)] or able
+            free = able = sorted(first, key=lambda one: task_number(one.id))[:1]
         else:
             free = [*(able if together else self._taken_stops.without_taken(able, now.work))]
         chosen = self.departure.choose(self.backlog.choose(free, together, has_promised), able)

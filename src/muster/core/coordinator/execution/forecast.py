@@ -88,6 +88,8 @@ class Forecast:
         return planner.effort(task.spec, first or last, self._state.report)[0]
 
     def _depends_on_others(self, task: Task, ends: dict[TaskId, float]) -> bool:
+        if any(one not in ends for one in self._ledger.ordered_before(task)):
+            return True
         before = (self._ledger.tasks.get(one) for one in task.spec.predecessors if one not in ends)
         is_early = any(one is not None and one.state is not TaskState.DONE for one in before)
         return is_early or task.awaits_others or bool(self._ledger.duty.team_pause)

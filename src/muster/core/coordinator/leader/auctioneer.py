@@ -253,7 +253,8 @@ class Auctioneer:
             return None
         robots = self._models(outlooks)
         lots = [self._ledger.tasks[task_id] for task_id in auction.lots]
-        if any(self._makes_way(model, lots) for model in robots):
+        is_ordered = not self._ledger.turns.keys().isdisjoint(auction.lots)
+        if is_ordered or any(self._makes_way(model, lots) for model in robots):
             return None
         stated = self._planner.formulate(robots, lots, now.node, {})
         works = list(map(self._planner.work_of, lots))

@@ -74,7 +74,7 @@ class Lots:
     def _in_order_of_arrival(self, waiting: list[Task]) -> list[Task]:
         """Of the tasks that name a robot which works in that order, offer only the oldest. It
         waits for room, or it would displace an older one."""
-        ledger, oldest = self._ledger, set[TaskId]()
+        ledger, oldest = self._ledger, set(self._ledger.turns)
         robots = {name for name, one in ledger.duty.robot_orders.items() if one.is_in_order}
         for robot in robots:
             queued = sum(task.state is TaskState.AWARDED for task in ledger.held_by(robot))

@@ -58,7 +58,7 @@ class BacklogPlan:
         all that the robots have not begun could make room for them."""
         ledger = self._ledger
         is_full = any(ledger.count_held(robot) >= self._capacity for robot in robots)
-        if not (is_full and ledger.waiting_ids() and is_compiled()):
+        if ledger.sequences or not (is_full and ledger.waiting_ids() and is_compiled()):
             return []
         held = [task for robot in robots for task in ledger.held_by(robot)]
         if not all(is_loose(task) for task in held if task.state is TaskState.AWARDED):

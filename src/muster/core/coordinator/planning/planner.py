@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import dataclasses
 import math
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 
 import scipy
+from msgspec.structs import replace
 
 from muster.core.allocation import bidder
 from muster.core.allocation.formulation import (
@@ -241,7 +242,9 @@ class Planner:
         if model.outlook.task_id.startswith(f'{CHARGE}@'):
             return None if self.team.motion_of(model.robot).swap_s else CHARGING
         task = self._ledger.tasks.get(model.outlook.task_id)
-        return None if task is None or task.sets_out_together else self._ledger.promoted(task).spec
+        if task is None or task.sets_out_together or self._ledger.turn_of_task(task):
+            return None
+        return self._ledger.promoted(task).spec
 
     def would_interrupt(self, model: RobotModel, priority: int) -> bool:
         """Whether a robot would drop its running task for one of this priority."""
@@ -331,12 +334,34 @@ class Planner:
             works[task.id] = self.work_of(task)
         top = max([work.spec.priority for work in works.values()], default=0)
         robots = [interrupted(one) if self.would_interrupt(one, top) else one for one in robots]
+        if ledger.sequences:
+            refused |= self._bind_to_sequences(works, outlooks.keys(), refused)
         now = Circumstances(at, ends, private, refused, ledger.queues())
         stated = formulate(self.team, robots, held, works, now)
         if not stated.problem.work_s.any():
             return stated
         visits, others = self._visits(works.values(), at), self._held_visits(works, ends, at)
         return with_queues(stated, free_for_all(stated, visits, others))
+
+    def _bind_to_sequences(
+        self,
+        works: dict[TaskId, Work],
+        robots: Collection[RobotId],
+        refused: Container[tuple[RobotId, TaskId]],
+    ) -> set[tuple[RobotId, TaskId]]:
+        """Make each task of a sequence follow the one before it. Returns the robots that must not
+        have it: all others, unless its own cannot take it, or may be too late."""
+        ledger, barred = self._ledger, set[tuple[RobotId, TaskId]]()
+        for task in map(ledger.tasks.__getitem__, works.keys() & ledger.turns):
+            turn, work = ledger.turn_of_task(task), works[task.id]
+            if turn is None or turn.robot not in robots or (turn.robot, task.id) in refused:
+                continue
+            before = [one for one in ledger.ordered_before(task) if one in works][-1:]
+            spec = replace(work.spec, predecessors=(*work.spec.predecessors, *before))
+            works[task.id] = dataclasses.replace(work, spec=spec)
+            if task.is_held or not spec.deadline_s or spec.deadline_is_soft:
+                barred.update((robot, task.id) for robot in robots if robot != turn.robot)
+        return barred
 
     def work_of(self, task: Task) -> Work:
         """`work_of` a task, kept for the next time."""

@@ -47,6 +47,7 @@ class CheckedTeam:
     """[s] team time."""
     poses_for: Callable[[TaskSpec], Collection[Pose2D]] = lambda spec: ()
     """Where the robots stand that could do a task; empty unless that is known of all."""
+    holder_of: Callable[[TaskId], RobotId] = lambda task_id: ''
 
     def reason_to_refuse(self, request: Request) -> str:
         """Run the check of a request's row."""

@@ -119,6 +119,8 @@ def explain(
         if _is_with_squad(ledger, task):
             waits = waits or [Wait(WaitKind.ROBOT, task.robot, f'{task.robot} has not begun it')]
         words = _of_held(task, crew, account, auction if full != account else None, waits_for)
+    if (turn := ledger.turn_of_task(task)) and not task.state.is_final:
+        words += f' An operator has made it number {turn.place + 1} in the order of {turn.robot}.'
     offers = [_priced(offer, crew) for offer in full.offers]
     return Explanation(
         task_id=task_id,
@@ -200,6 +202,11 @@ def _awaited(ledger: LedgerState, task: Task, now: float) -> Iterator[Wait]:
         before = ledger.tasks.get(one)
         if before is not None and before.state is not TaskState.DONE:
             yield Wait(WaitKind.PREDECESSOR, one, before.state.name)
+    if turn := ledger.turn_of_task(task):
+        detail = f'before it in the order that an operator has given {turn.robot}'
+        yield from (
+            Wait(WaitKind.PREDECESSOR, x, detail) for x in ledger.ordered_before(task)[-1:]
+        )
     if task.spec.earliest_start_s > now:
         left_s = task.spec.earliest_start_s - now
         yield Wait(WaitKind.START_TIME, detail=f'{left_s:.0f} s from now')

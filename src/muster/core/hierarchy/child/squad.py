@@ -8,13 +8,14 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Mapping, Sequence
+from functools import partial
 
 import msgspec
 
 from muster.core.allocation import bidder
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.foresight import foresee
-from muster.core.allocation.formulation import Circumstances, Work, formulate
+from muster.core.allocation.formulation import Circumstances, Formulation, Work, formulate
 from muster.core.allocation.messages import Bid, Lot, RobotModel
 from muster.core.allocation.outline import planned_work
 from muster.core.coordinator.base.roster import Roster
@@ -199,14 +200,24 @@ class Squad:
             for robot in robots
         }
         team, running = self._planner.team, self._planner.running
+        ranks = partial(self._priorities, works) if self.replica.ledger.sequences else None
         bids = self._foreseen(robots, held, works, at) or [
-            bidder.price(team, one, held[one.robot], works, at, {}, running(one)) for one in robots
+            bidder.price(team, one, held[one.robot], works, at, {}, running(one), ranks)
+            for one in robots
         ]
         if self._config.obstructions.all:
             bids = [self._unless_blocked(*pair, lots) for pair in zip(robots, bids, strict=True)]
         return tuple(
             _price(lot.spec, [row[place] for row in bids]) for place, lot in enumerate(lots)
         )
+
+    def _priorities(self, lots: Sequence[Work], stated: Formulation) -> list[int]:
+        """Of each slot, so that a full schedule has room for the front of a sequence."""
+        ledger, specs = self.replica.ledger, {lot.task_id: lot.spec for lot in lots}
+        return [
+            (ledger.turns.get(one) or specs.get(one) or ledger.tasks[one].spec).priority
+            for one, _ in stated.slots
+        ]
 
     def _unless_blocked(
         self, model: RobotModel, bids: Sequence[Bid], lots: Sequence[Lot]

@@ -24,6 +24,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from itertools import groupby
 
+from muster.core.allocation.formulation import LAST_CHANCE_COST
 from muster.core.allocation.messages import Lot, Offer, Prices
 from muster.core.allocation.priority import may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -111,8 +112,11 @@ class Dealer:
         self._next_at = -math.inf
 
     def returned(self, task_id: TaskId, unit: GroupId, now: Instant) -> None:
-        """A unit could not do a task after all."""
-        self._given_back[task_id, unit] = now.steady + REST_S
+        """A unit could not do a task after all. One of a sequence that it was told to stop, such
+        as for an amendment, goes back there at once."""
+        task = self._ledger.tasks.get(task_id)
+        if not (task and task.trouble and task_id in self._ledger.turns):
+            self._given_back[task_id, unit] = now.steady + REST_S
 
     def priced(self, prices: Prices) -> None:
         """A unit's answer to the offer that is open; others are out of date."""
@@ -294,6 +298,8 @@ class Dealer:
             total = sum(costs[task.id][unit] for task in company)
             for task in company:
                 total += SHUNNED_S * (unit in task.avoid) + SHUNNED_S * (unit in task.failed_on)
+                if (turn := self._ledger.turns.get(task.id)) is not None:
+                    total += LAST_CHANCE_COST * (not self._has_robot(unit, turn.robot))
             if math.isfinite(total):
                 totals[unit] = total
         return totals

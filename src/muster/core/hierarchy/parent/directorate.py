@@ -347,7 +347,12 @@ class Directorate(LeaderTerm):
         crews = self.crews()
         if self._judged_by is None or self._judged_by[0] is not crews:
             self._judged_by = (crews, as_they_are(self._squads, crews, self._ledger.duty))
-        return CheckedTeam(self._judged_by[1], self._ledger, now.node).reason_to_refuse(request)
+        team = CheckedTeam(self._judged_by[1], self._ledger, now.node, holder_of=self._holder_of)
+        return team.reason_to_refuse(request)
+
+    def _holder_of(self, task_id: TaskId) -> RobotId:
+        listed = (x for one in self.attendance.summaries.values() for x in one.schedules)
+        return next((one.robot for one in listed if task_id in one.tasks), '')
 
     def _publish(self, change: Change, data: dict[str, Any]) -> None:
         kind, is_of_vehicle = change.kind, change.robot in self._ledger.vehicles

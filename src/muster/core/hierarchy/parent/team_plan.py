@@ -248,8 +248,11 @@ class TeamPlan:
 
     def _candidates(self) -> list[Task]:
         waiting = front_of(self._ledger, MOST_PENDING) if is_compiled() else ()
-        loose = (task for task in waiting if is_loose(task) and task.spec.priority < HIGH_PRIORITY)
-        return self._ranks.sorted(loose)[:MOST_PENDING]
+        return self._ranks.sorted(filter(self._is_free, waiting))[:MOST_PENDING]
+
+    def _is_free(self, task: Task) -> bool:
+        is_ordered = task.id in self._ledger.turns
+        return is_loose(task) and task.spec.priority < HIGH_PRIORITY and not is_ordered
 
     def _has_place(self, task: Task) -> bool:
         outline = self.team.outlines.of(task.spec)
@@ -258,10 +261,8 @@ class TeamPlan:
     def _is_movable(self, task: Task, robot: _Robot) -> bool:
         schedule = robot.schedule
         is_imminent = schedule.tasks[0] == task.id and schedule.free_in_s < IMMINENT_S
-        is_staying = (
-            is_imminent or task.id in self._traded_at or task.spec.priority >= HIGH_PRIORITY
-        )
-        return is_loose(task) and schedule.is_predictable and not is_staying
+        is_staying = is_imminent or task.id in self._traded_at
+        return self._is_free(task) and schedule.is_predictable and not is_staying
 
     def _problem(
         self, robots: Sequence[_Robot], tasks: Sequence[Task], routes: Sequence[range]

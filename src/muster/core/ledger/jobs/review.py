@@ -337,7 +337,9 @@ class _Review:
         if task.spec.earliest_start_s > self._at:
             return Wait(WaitKind.START_TIME)
         states = map(self._state.state_of, task.spec.predecessors)
-        return Wait(WaitKind.PREDECESSOR) if {*states} - {TaskState.DONE} else None
+        earlier = map(self._state.state_of, self._state.ordered_before(task))
+        is_early = {*states} - {TaskState.DONE} or TaskState.PENDING in earlier
+        return Wait(WaitKind.PREDECESSOR) if is_early else None
 
     def _guide(self, task: Task) -> Wait | None:
         """Decide the next step of a task that a robot has, and hold the robot if it must wait."""

@@ -10,7 +10,8 @@ The rank follows from the ledger alone, and is the same for a robot and for any 
 A robot still does other tasks while the old one waits for a tool, a station, a turn, a charge or
 another robot.
 
-A task with a deadline ranks with the oldest tasks, until its deadline is one period past.
+A task with a deadline ranks with the oldest tasks, until its deadline is one period past. The
+tasks that an operator has put into a sequence outrank all others.
 """
 
 from __future__ import annotations
@@ -45,7 +46,7 @@ class Ranks:
     def of_all(self, tasks: Iterable[Task]) -> list[int]:
         """Return the rank of each. Most are young, so that their priority alone decides."""
         ledger = self._ledger
-        young_s = 0.0 if ledger.has_successors else self._young_s
+        young_s = 0.0 if ledger.has_successors or ledger.sequences else self._young_s
         return [
             task.spec.priority * AGES
             if 0 <= ledger.last_stamp - (task.waits_since or task.submitted_at) < young_s
@@ -56,6 +57,8 @@ class Ranks:
 
     def _aged(self, task: Task) -> int:
         ledger, urgency = self._ledger, self._ledger.urgency_of(task)
+        if turn := ledger.turn_of_task(task):
+            return turn.priority * AGES
         if self.is_promoted(task):
             return max(urgency.priority, PROMOTED) * AGES + self.age(task) + 1
         # A deadline competes with the oldest tasks by cost, until it is long past.
@@ -80,7 +83,7 @@ class Ranks:
         """Sort tasks that come oldest first by falling rank. A long, fresh list is sorted fast."""
         found = list(tasks)
         ledger = self._ledger
-        is_special = ledger.has_successors or ledger.index.count(TIMED)
+        is_special = ledger.has_successors or ledger.sequences or ledger.index.count(TIMED)
         is_plain = found and not (found[0].order or is_special)
         is_fresh = is_plain and abs(ledger.last_stamp - found[0].submitted_at) < self._young_s
         return sorted(
@@ -104,7 +107,7 @@ class Ranks:
                 known[key] = self.of(task)
             return known[key]
 
-        return self.of if self._ledger.has_successors else rank
+        return self.of if self._ledger.has_successors or self._ledger.sequences else rank
 
     def _greatest_age(self) -> int:
         if self._oldest[0] != self._ledger.last_stamp:

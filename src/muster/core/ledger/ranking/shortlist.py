@@ -73,7 +73,7 @@ class Shortlist:
         self._window = [one for one in self._window if one in wanted and one in waiting]
         if not self.is_through:
             self._fill(horizon)
-        chosen = ledger.index.front(PART).union(self._window)
+        chosen = ledger.index.front(PART).union(self._window, waiting.keys() & ledger.turns)
         for group in {ledger.tasks[one].group for one in chosen} - {''}:
             chosen.update(waiting.keys() & ledger.index.groups[group])
         return _tasks(ledger, chosen)

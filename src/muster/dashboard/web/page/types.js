@@ -322,7 +322,7 @@
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Alert>} alerts by id
- * @property {{is_evacuating?: boolean, is_shut_down?: boolean, paused?: string[],
+ * @property {{is_evacuating?: boolean, is_shut_down?: boolean, paused?: string[], sequences?: Record<string, string[]>,
  *   help?: HelpRequest[], sites?: SiteVersion[], demand?: import('./panel/demand.js').Demand}} controls
  * @property {Record<string, Event>} events
  * @property {Record<string, Record<string, Point>>} walked

@@ -5,12 +5,13 @@
 
 import { chart, plot } from '../parts/chart.js';
 import { element, icon, show } from '../parts/elements.js';
-import { duration, idle, MODES, percent, plain, short, waitOf, work } from '../parts/words.js';
+import { duration, idle, MODES, percent, plain, waitOf, work } from '../parts/words.js';
 import { chargeOf, levelOf } from '../panel/robots.js';
 import { confirm } from '../steer/confirm.js';
 import { facts } from './facts.js';
 import { halting } from './halting.js';
 import { locateForm } from './locate.js';
+import { taskQueue } from './queue.js';
 
 /** @typedef {import('../live/team.js').Team} Team */
 /** @typedef {import('../types.js').Robot} Robot */
@@ -39,7 +40,6 @@ export function robotDetails(team, name, steering) {
     trend: '+battery lately',
     lasts: 'at this rate',
     speed: 'speed',
-    next: 'next tasks',
     has: '+can',
     lacks: 'cannot use',
   });
@@ -65,6 +65,7 @@ export function robotDetails(team, name, steering) {
   const asPlanned = order('Work as planned', { type: 'set_in_order', is_in_order: false }, 'works as planned');
   const control = order('Take control', { type: 'take_control' }, 'stops for you. Drive it, and let it resume, under Help');
   if (!steering.mayNot) choices.append(...halts.buttons, getUp, control, charging, inOrder, asPlanned, home, back, leave, breaking);
+  const queue = taskQueue(team, name, steering);
   const locating = locateForm(team, name, steering);
 
   /** @param {string} text @param {Record<string, any>} request @param {string} said */
@@ -102,7 +103,7 @@ export function robotDetails(team, name, steering) {
   return {
     title: name,
     sign,
-    node: element('div.body', {}, reason, track, told.node, choices, locating),
+    node: element('div.body', {}, reason, track, told.node, queue.node, choices, locating),
     update() {
       const robot = team.now.robots[name];
       if (!robot) return false;
@@ -121,7 +122,6 @@ export function robotDetails(team, name, steering) {
         doing: `${isLost ? 'last seen ' : ''}${work(robot, team.now.tasks) || idle(robot)}`,
         waits: team.now.controls.paused?.includes(name) ? 'an operator to resume it: it is paused' : isLost ? '' : waitOf(robot),
         holdsUp: heldUp(name, team.now).join(', '),
-        next: (robot.queue ?? []).map(short).join(', '),
         battery: chargeOf(robot.battery),
         lasts: outlook(charge),
         squad: robot.squad,
@@ -129,6 +129,7 @@ export function robotDetails(team, name, steering) {
         lacks: (robot.lacks ?? []).map(plain).join(', '),
         has: (robot.capabilities ?? []).map(plain).join(', '),
       });
+      queue.update();
       halts.update(robot);
       getUp.hidden = !robot.has_fallen && !robot.reason?.includes('fallen');
       inOrder.hidden = Boolean(team.now.controls.in_order?.includes(name));

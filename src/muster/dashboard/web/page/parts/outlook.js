@@ -43,6 +43,9 @@ export function waitsFor(id, { now, tasks, robots, vehicles, team, closed, cut_o
   }
   const before = (task.after ?? []).filter((one) => tasks[one] && tasks[one].state !== 'DONE');
   if (before.length) return `earlier tasks: ${some(before.map(short), 'are open')}`;
+  const sequence = controls.sequences?.[name] ?? [];
+  const previous = sequence[sequence.indexOf(id) - 1];
+  if (previous) return `its turn: it is ordered after ${short(previous)}`;
   if (team.pause && team.pause !== 'NONE') return 'the team to resume';
   const told = (waits[id] ?? []).filter((one) => !WORDED_HERE.includes(one.kind));
   if (told.length) return told.map((one) => one.words).join('; for ');
