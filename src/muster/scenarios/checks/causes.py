@@ -211,7 +211,8 @@ class Causes:
             case WaitKind.RESUMPTION:
                 return only_if(truth.held(task.id, Fact.INTERRUPTED), task.id)
             case WaitKind.PREDECESSOR:
-                return only_if(by in spec.predecessors and by in truth.tasks, by)
+                before = (*spec.predecessors, *truth.ledger.ordered_before(task))
+                return only_if(by in before and by in truth.tasks, by)
             case WaitKind.START_TIME:
                 return only_if(spec.earliest_start_s > truth.run.node_time - STALE_S, TIME)
             case WaitKind.FILES:

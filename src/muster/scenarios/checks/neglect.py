@@ -100,7 +100,8 @@ class Neglect:
     def _exemption(self, name: RobotId, task: Task) -> Exemption | None:
         truth, spec = self._truth, task.spec
         is_early = spec.earliest_start_s + LOCAL_S > truth.run.node_time
-        is_behind = not truth.tasks.keys().isdisjoint(spec.predecessors)
+        before = (*spec.predecessors, *truth.ledger.ordered_before(task))
+        is_behind = not truth.tasks.keys().isdisjoint(before)
         tools = (tool for skill in self._skills(name, task) for tool in skill.tools)
         if spec.robots_needed > 1 or task.group or task.hand_over or spec.roles:
             return Exemption.NOT_FOR_ONE_ROBOT

@@ -47,7 +47,7 @@ class FairnessReferee(Judge):
         self._begun.add(new.id)
         self._passed.pop(new.id, None)
         self._unexcused.pop(new.id, None)
-        if not _is_plain(new) or new.id in ledger.index.successors:
+        if not _is_plain(new) or new.id in ledger.index.successors or new.id in ledger.turns:
             return
         aged_before, promoted_before = _since(new) - 2 * auction.aging_s, -math.inf
         if auction.promote_after_s and new.spec.priority <= PROMOTED:
@@ -58,6 +58,7 @@ class FairnessReferee(Judge):
                 break
             is_due = old.spec.priority >= new.spec.priority or _since(old) < promoted_before
             is_waiting = old.id not in self._begun and old.robot not in ledger.vehicles
+            is_due &= old.id not in ledger.turns  # An operator has decided its turn.
             is_due &= new.spec.exclusive or not old.spec.exclusive  # It may lack a lease.
             if is_due and is_waiting and _is_plain(old) and not ledger.job_wait(old.id):
                 self._count(self._robots[robot], old)
