@@ -46,7 +46,7 @@ def give_to_r1(plant, tags):
     for robot in 'r2', 'r3':
         plant.client.perform('pause_robot', robot=robot)
     occupy(plant, 'r1', s=25)
-    tasks = [submit(plant, tag) for tag in tags]
+    tasks = [submit(plant, tag, stops=['s1']) for tag in tags]
     plant.run_until(lambda: len(plant.client.status().robots['r1'].schedule) == len(tags))
     order(plant, *reversed(tasks))
     for robot in 'r2', 'r3':

@@ -237,7 +237,7 @@ class Batch(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 def body_of(row: Operation, path: str) -> type[Model] | None:
     """Make the model of an operation's arguments that are not in its path, if it has any."""
-    as_json = {str: Text, tuple[str, ...] | None: list[Text] | None}
+    as_json = {str: Text, tuple[str, ...]: list[Text], tuple[str, ...] | None: list[Text] | None}
     fields: dict[str, Any] = {
         one.name: (as_json.get(one.type, one.type), ... if one.required else one.default)
         for one in row.fields
