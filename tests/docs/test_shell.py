@@ -24,7 +24,7 @@ NOT_RUN = {
     r'muster (submit|amend|cancel|tasks|status|explain|squads|estop|inject)\b': 'asks a team',
     r'muster (backup|restore|locate|get-up|evacuate|assist|webhook status)\b': 'asks a team',
     r'muster (mission|confirm|interrupt|schedule|floor|clock|model (?!ladder))\b': 'asks a team',
-    r'muster (station|loads?)\b': 'asks a team',
+    r'muster (station|loads?|robot order)\b': 'asks a team',
     r'openssl req |  -addext ': 'is run as a whole by tests/equipment',
     r'muster learning\b': 'asks a team, or needs what one has trained',
     r'muster doctor --(robot|network|broker)\b': 'asks a team',
