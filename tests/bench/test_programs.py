@@ -122,6 +122,7 @@ SHORT_RUNS = (
         ('bad_rollouts_stopped', 'subtle_bad_stopped', 'swaps'),
         (pytest.mark.physics,),
     ),
+    short_run('rounds', '--quick', '', ('search_ms',)),
     short_run(
         'scale',
         '--quick --sizes 8 --work 8 16 --crash 8 --loss 8 2',

@@ -230,3 +230,35 @@ def test_a_value_in_the_site_editor_is_kept_after_a_click_elsewhere(page, stage,
     places = hand.downloaded().places
     assert places['station_1'].yaw == pytest.approx(1.5708)
     assert places['station_2'] == WORLD.places['station_2']
+
+
+def test_an_area_is_copied_with_what_was_retyped(page, stage):
+    Show(stage)
+    hand = Hand(page)
+    hand.press('Add area')
+    hand.submit(name='spill', corners='0, 0\n1, 0\n1, 1')
+    page.get_by_label('Corners').fill('2, 0\n3, 0\n3, 1')
+    hand.press('Copy')
+    areas = hand.downloaded().areas
+    assert [areas[name].polygon[0] for name in ('spill', 'spill_1')] == [(0, 0), (2, 0)]
+
+
+def test_work_is_made_due_after_its_success_and_listed_when_it_is_overdue(page, stage):
+    show = Show(stage)
+    open_tab(page, 'schedules')
+    press(page, 'Add a schedule', '#views')
+    page.get_by_label('Stop 1').fill('station_1')
+    page.get_by_text('More settings').click()
+    page.get_by_label('Any order').select_option('true')
+    page.get_by_label('Repeat').select_option('success')
+    page.get_by_label('Schedule name').fill('check')
+    page.get_by_label('Due after').fill('90')
+    made = send(page, stage, 'Ask the team').schedule
+    assert (made.after_success_s, made.every_s, made.spec.any_order) == (5400, 0, True)
+    show.team.schedules = (ScheduleStatus(schedule=made, due_by=show.team.now + 1),)
+    show.go_on()
+    expect(page.locator('.schedule')).to_be_visible()
+    expect(page.locator('.overdue')).to_be_hidden()
+    show.go_on(3)
+    expect(page.locator('.overdue li')).to_contain_text('check')
+    assert_accessible(page)

@@ -275,6 +275,13 @@ async def list_schedules(call: Call) -> wire.Schedules:
     return wire.Schedules(await _records(wire.record_of_schedule, await call.team.schedules()))
 
 
+@_route('GET', '/overdue', wire.Schedules)
+async def list_overdue(call: Call) -> wire.Schedules:
+    """List the schedules with `after_success_s` whose work is overdue, the longest first."""
+    found = types.overdue(await call.team.schedules(), await _now(call))
+    return wire.Schedules(await _records(wire.record_of_schedule, found))
+
+
 @_request('PUT', '/schedules/{name}', models.RecurrenceModel)
 async def set_schedule(call: Call, key: str) -> Request:
     """Add or replace a recurring task."""

@@ -372,6 +372,7 @@ class AsyncClient:
         request_id: str | None = None,
         skips_if_open: bool = False,
         whenever: str | None = None,
+        after_success_s: float | str | None = None,
     ) -> Response:
         """Add or replace a recurring task; `task` has the fields of a task or a mission."""
         from muster.client.models import ScheduleModel, parse
@@ -379,6 +380,7 @@ class AsyncClient:
         fields = {'name': name, 'task': _as_json(task), 'every_s': every_s, 'cron': cron}
         fields |= {'time_zone': time_zone, 'skips_missed': skips_missed}
         fields |= {'skips_if_open': skips_if_open, 'whenever': whenever}
+        fields |= {'after_success_s': after_success_s}
         schedule = parse(ScheduleModel, fields).to_schedule()
         return await self.request(types.SetSchedule(_id(request_id), schedule))
 
@@ -647,6 +649,10 @@ class AsyncClient:
     async def schedules(self) -> list[types.ScheduleStatus]:
         """The recurring tasks."""
         return await self._transport.schedules()
+
+    async def overdue(self) -> list[types.ScheduleStatus]:
+        """The schedules with `after_success_s` whose work is overdue, the longest first."""
+        return types.overdue(await self.schedules(), await self.now())
 
     async def models(self) -> Models:
         """The roll-outs, and each robot's version, rung, latency and energy."""

@@ -208,6 +208,7 @@ class Client:
     wait = _blocking(AsyncClient.wait)
     actions = _blocking(AsyncClient.actions)
     schedules = _blocking(AsyncClient.schedules)
+    overdue = _blocking(AsyncClient.overdue)
     models = _blocking(AsyncClient.models)
     status = _blocking(AsyncClient.status)
     expected_ends = _blocking(AsyncClient.expected_ends)

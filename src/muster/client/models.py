@@ -462,11 +462,13 @@ class RecurrenceModel(Model):
     """An occurrence makes no task while that of the last one has not ended."""
     whenever: Name | None = None
     """A station or group: a task is made whenever it has a load, or room, for one."""
+    after_success_s: Delay | None = None
+    """A task is made at once, and then this long after the last one that has succeeded."""
 
     @pydantic.model_validator(mode='after')
     def _check_times(self) -> Any:
-        if [self.every_s, self.cron, self.whenever].count(None) != 2:
-            raise ValueError('give either every_s or cron, or else whenever')
+        if [self.every_s, self.cron, self.whenever, self.after_success_s].count(None) != 3:
+            raise ValueError('give either every_s or cron, or else whenever or after_success_s')
         if self.task.deadline or self.task.earliest_start:
             raise ValueError(NO_MOMENTS)
         return self
@@ -482,6 +484,7 @@ class RecurrenceModel(Model):
             skips_missed=self.skips_missed,
             skips_if_open=self.skips_if_open,
             whenever=self.whenever or '',
+            after_success_s=self.after_success_s or 0.0,
         )
 
 

@@ -39,6 +39,7 @@ class WorkFields(Model):
     retries: int = 2
     labels: dict[str, str] = {}
     is_interruptible: bool = False
+    any_order: bool = False
     requester: str = ''
 
 
@@ -67,4 +68,5 @@ class Options(TypedDict, total=False):
     retries: int
     labels: Mapping[str, str] | None
     is_interruptible: bool
+    any_order: bool
     requester: str

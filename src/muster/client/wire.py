@@ -134,6 +134,8 @@ class ScheduleRecord(msgspec.Struct, frozen=True, kw_only=True):
     tasks_made: int
     skips_if_open: bool = False
     whenever: str | None = None
+    after_success_s: float | None = None
+    due_by: float = 0.0
     revision: str = ''
 
 
@@ -289,6 +291,8 @@ def record_of_schedule(status: ScheduleStatus) -> ScheduleRecord:
         skips_missed=one.skips_missed,
         skips_if_open=one.skips_if_open,
         whenever=one.whenever or None,
+        after_success_s=one.after_success_s or None,
+        due_by=status.due_by,
         next_at=status.next_at,
         last_task=status.last_task,
         tasks_made=status.tasks_made,
@@ -307,10 +311,12 @@ def schedule_of_record(record: ScheduleRecord) -> ScheduleStatus:
         skips_missed=record.skips_missed,
         skips_if_open=record.skips_if_open,
         whenever=record.whenever or '',
+        after_success_s=record.after_success_s or 0.0,
     )
     return ScheduleStatus(
         schedule=schedule,
         next_at=record.next_at,
+        due_by=record.due_by,
         last_task=record.last_task,
         tasks_made=record.tasks_made,
     )

@@ -13,6 +13,7 @@ import enum
 import functools
 import math
 import zlib
+from collections.abc import Iterable
 from typing import Annotated, Any, Final, Literal, TypeAlias
 
 import msgspec
@@ -491,6 +492,13 @@ class TaskSpec(_Sparse, frozen=True, kw_only=True):
     """Set by the robot for a step that is marked `once`: the skill must not repeat its work."""
     keeps_load: bool = False
     """Set by the robot for a step after whose failure the mission goes on with its load."""
+    any_order: Annotated[
+        bool,
+        Asked(
+            "muster puts its stops, or a mission's visits, into the order of the shortest walk. "
+            'The task then shows that order.'
+        ),
+    ] = False
 
 
 class Schedule(_Sparse, frozen=True, kw_only=True):
@@ -511,6 +519,8 @@ class Schedule(_Sparse, frozen=True, kw_only=True):
     """An occurrence makes no task while that of the last one has not ended."""
     whenever: str = ''
     """Makes it a standing order, which occurs whenever this station has a load or room for it."""
+    after_success_s: float = 0.0
+    """[s] It occurs at once, and then this long after each of its tasks that has succeeded."""
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -523,9 +533,21 @@ class ScheduleStatus(_Sparse, frozen=True, kw_only=True):
 
     schedule: Schedule
     next_at: float = 0.0
-    """0: it does not occur again."""
+    """0: no time is set."""
     last_task: TaskId = ''
     tasks_made: int = 0
+    due_by: float = 0.0
+    """With `after_success_s`, the work is overdue after this time until a task succeeds. It is
+    when the work is due, plus its task's deadline. Otherwise 0."""
+
+    def overdue_s(self, now: float) -> float:
+        """Return for how long the work has been overdue at a team time; 0 if it is not."""
+        return max(now - self.due_by, 0.0) if self.schedule.after_success_s else 0.0
+
+
+def overdue(schedules: Iterable[ScheduleStatus], now: float) -> list[ScheduleStatus]:
+    """Return the schedules whose work is overdue at a team time, the longest first."""
+    return sorted((x for x in schedules if x.overdue_s(now)), key=lambda one: one.due_by)
 
 
 class Submit(msgspec.Struct, frozen=True, tag='submit', omit_defaults=True):

@@ -69,6 +69,7 @@ from muster.core.ledger.commands import (
     NoteStartUp,
     NoteStep,
     Order,
+    OrderRound,
     PauseRobot,
     PinMembership,
     ReadyForTask,
@@ -258,6 +259,7 @@ class Dice:
             TakeOrders: lambda: TakeOrders(self.orders(one(TASKS), number(1, 3)), at),
             ReturnTask: lambda: ReturnTask(task, number(0, 3), why, at),
             FollowLanes: lambda: FollowLanes(one(((), (DOCKS,))), at),
+            OrderRound: lambda: OrderRound(task, number(0, 3), one(((), (0,), (1, 0)))),
             EndClosure: lambda: EndClosure(ClosureEnd(DOCKS, at), at),
             SetBlockers: lambda: SetBlockers(
                 one(((), (Blocker(robot, 'lost', Pose2D(1.0, 2.0), (DOCKS,)),))), at

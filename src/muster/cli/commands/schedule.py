@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -26,7 +26,7 @@ from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
-    from muster.core.types import Schedule, Stop
+    from muster.core.types import Schedule, ScheduleStatus, Stop
 
 
 @click.group()
@@ -65,6 +65,12 @@ def schedule() -> None:
     metavar='STATION',
     help='Make a task whenever this station has a load, or room, for one.',
 )
+@click.option(
+    '--after-success',
+    type=Duration(min=1),
+    metavar='DURATION',
+    help='Make a task at once, and then this long after the last one that has succeeded.',
+)
 @click.option('--skip-missed', is_flag=True, help='Make no task for missed occurrences.')
 @click.option(
     '--skip-if-open', is_flag=True, help='Make no task while the last one has not ended.'
@@ -95,8 +101,10 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
         )
     if bool(kind) == bool(options['mission']):
         raise click.UsageError('give either KIND and STOPs, or --mission')
-    if sum(bool(options[name]) for name in ('every', 'cron', 'whenever')) != 1:
-        raise click.UsageError('give either --every or --cron, or else --whenever')
+    if sum(bool(options[name]) for name in ('every', 'cron', 'whenever', 'after_success')) != 1:
+        raise click.UsageError(
+            'give either --every or --cron, or else --whenever or --after-success'
+        )
     if bool(options['cron']) != bool(options['time_zone']):
         raise click.UsageError(
             '--cron needs a --time-zone, such as Europe/Berlin; --every has none'
@@ -119,6 +127,7 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
         skips_missed=options['skip_missed'],
         skips_if_open=options['skip_if_open'],
         whenever=options['whenever'],
+        after_success_s=options['after_success'] or 0.0,
     )
     how = {one: options[one] for one in ('request_id', 'timeout', 'as_json')}
     with refusals_located(options['mission']):
@@ -126,9 +135,10 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
 
 
 @schedule.command('list')
+@click.option('--overdue', is_flag=True, help='Only work that is overdue, the longest first.')
 @url_option
 @json_option
-def list_(as_json: bool) -> None:
+def list_(overdue: bool, as_json: bool) -> None:
     """List the schedules, and when each is next due."""
     from rich.table import Table
     from rich.text import Text
@@ -137,11 +147,11 @@ def list_(as_json: bool) -> None:
     from muster.dashboard.tables import what
 
     with connect() as team:
-        found, now = team.schedules(), team.now()
+        found, now = team.overdue() if overdue else team.schedules(), team.now()
     if as_json:
         print_json(all_fields(found))
     elif not found:
-        echo('no schedules')
+        echo('nothing is overdue' if overdue else 'no schedules')
     else:
         table = Table('schedule', 'what', 'when', 'next', 'tasks', 'last', box=None)
         for one in found:
@@ -150,13 +160,22 @@ def list_(as_json: bool) -> None:
                 recurring.name,
                 what(recurring.spec),
                 _when(recurring),
-                '' if recurring.whenever else _next(one.next_at, now),
+                _state(one, now),
             )
             table.add_row(*map(Text, (*cells, str(one.tasks_made), one.last_task)))
         print_rich(table)
 
 
+def _state(status: ScheduleStatus, now: float) -> str:
+    if late_s := status.overdue_s(now):
+        return f'overdue by {timedelta(seconds=round(late_s))}'
+    is_untimed = status.schedule.whenever or (status.due_by and not status.next_at)
+    return '' if is_untimed else _next(status.next_at, now)
+
+
 def _when(recurring: Schedule) -> str:
+    if recurring.after_success_s:
+        return f'{recurring.after_success_s:g} s after its last success'
     if recurring.whenever:
         return f'whenever {recurring.whenever} is ready'
     if recurring.cron:

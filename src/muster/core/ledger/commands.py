@@ -63,6 +63,14 @@ class SubmitTask(msgspec.Struct, frozen=True, tag='submit', omit_defaults=True):
     times: str = ''
 
 
+class OrderRound(msgspec.Struct, frozen=True, tag='order_round'):
+    """The leader has found the order of a round's visits."""
+
+    task_id: TaskId
+    attempt: int
+    order: tuple[int, ...]
+
+
 class CancelTask(msgspec.Struct, frozen=True, tag='cancel'):
     request_id: RequestId
     task_id: TaskId
@@ -883,6 +891,7 @@ Claim: TypeAlias = (
 Command: TypeAlias = (
     SubmitTask
     | CancelTask
+    | OrderRound
     | AmendTask
     | TakeBackTask
     | SetLane

@@ -113,6 +113,8 @@ class Feature(enum.IntFlag):
     """The request `CloseLaneUntil` and the command `EndClosure`."""
     SEQUENCES = enum.auto()
     """The request `OrderTasks`, and `RobotOrders.sequence`."""
+    ROUNDS = enum.auto()
+    """`TaskSpec.any_order`, the command `OrderRound`, and `Schedule.after_success_s`."""
 
 
 _ALL = sum(Feature)

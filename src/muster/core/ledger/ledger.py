@@ -129,8 +129,8 @@ class Ledger(LedgerState):
             result = with_jobs(self, result)
         if self.vehicles:
             result = with_meetings(self, result, getattr(command, 'at', 0.0))
-        if self.stations:
-            schedules.count_failures(self, result)
+        if self.schedules:
+            schedules.note_ends(self, result)
         result = missions.with_cleanups(self, result)
         if (ordered or self.sequences) and (result.changes or ordered != self.sequences):
             result = sequences.with_sequences(self, result, ordered)

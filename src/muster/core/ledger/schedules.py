@@ -19,6 +19,10 @@ Schedules keep these rules.
   with `*` as its hour follows elapsed time.
 - Tasks are made even while the team is paused or busy. An occurrence that `--skip-if-open` leaves
   out causes the event `schedule_skipped`.
+- With `--after-success`, the first task is made at once, and there is never more than one. A task
+  that fails is made again after 10 s, and after twice as long each further time, up to 10 minutes.
+  After a cancellation the next one comes a whole interval later. The work is overdue until a task
+  with the schedule's label succeeds, also one that you submit or revive yourself.
 """
 
 from __future__ import annotations
@@ -43,10 +47,11 @@ from muster.core.ledger.section import (
 )
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
 from muster.core.ledger.task_index import SCHEDULE as SCHEDULE
+from muster.core.missions import CLEANUP_OF
 from muster.core.patches import revision_of, revision_of_schedule
 from muster.core.site.renames import renamed_spec
 from muster.core.time_steps import DAY_S, EARLIEST_DATE, MOMENTS, Stated, TimeStep
-from muster.core.types import RemoveJob, SavedJob, SaveJob
+from muster.core.types import HAND_OVER, RemoveJob, SavedJob, SaveJob
 
 MOST_SCHEDULES = 1000
 MOST_JOBS = 200
@@ -62,15 +67,18 @@ def set_schedule(state: LedgerState, command: SetSchedule) -> Applied:
         revision = revision_of_schedule(entry.schedule) if entry else ''
         if revision not in command.if_match:
             return _outdated(state, command.request_id, f'the schedule {new.name}', revision)
-    if entry is None:
-        if len(state.schedules) >= MOST_SCHEDULES:
-            reason = f'the team has {MOST_SCHEDULES:,} schedules, which is the most; remove one'
-            return reject(state, command.request_id, reason)
-        entry = ScheduleEntry(new, command.at, command.at)
+    if entry is None and len(state.schedules) >= MOST_SCHEDULES:
+        reason = f'the team has {MOST_SCHEDULES:,} schedules, which is the most; remove one'
+        return reject(state, command.request_id, reason)
+    has_success = entry is not None and entry.schedule.after_success_s
+    entry = entry or ScheduleEntry(new, command.at, command.at)
     old = entry.schedule
-    if (old.every_s, old.cron, old.time_zone) != (new.every_s, new.cron, new.time_zone):
+    if new.after_success_s:
+        since = entry.since if has_success else command.at - new.after_success_s
+        entry = replace(entry, since=since, after=since)
+    elif (old.every_s, old.cron, old.time_zone) != (new.every_s, new.cron, new.time_zone):
         since = max(command.at, entry.after)
-        entry = msgspec.structs.replace(entry, since=since, after=since)
+        entry = replace(entry, since=since, after=since)
     state.schedules[new.name] = msgspec.structs.replace(entry, schedule=new, failures=0)
     change = Change('schedule_set', detail=new.name, data={SCHEDULE: new.name})
     return accept(state, command.request_id, '', change)
@@ -129,14 +137,26 @@ def fire(state: LedgerState, command: FireSchedule) -> Applied:
     return Applied(tuple(changes))
 
 
-def count_failures(state: LedgerState, result: Applied) -> None:
-    """Note how the tasks of standing orders end, so that one which keeps failing slows down."""
+def note_ends(state: LedgerState, result: Applied) -> None:
+    """Note how the tasks of a schedule end, where that decides when the next one is made."""
     for change in result.changes:
-        if change.kind in ('task_done', 'task_failed'):
-            name = state.tasks[change.task_id].spec.labels.get(SCHEDULE, '')
-            if (entry := state.schedules.get(name)) and entry.schedule.whenever:
-                failures = entry.failures + 1 if change.kind == 'task_failed' else 0
-                state.schedules[name] = msgspec.structs.replace(entry, failures=failures)
+        if change.kind not in ('task_done', 'task_failed', 'task_cancelled'):
+            continue
+        task = state.tasks[change.task_id]
+        entry = state.schedules.get(name := task.spec.labels.get(SCHEDULE, ''))
+        # The label of a clean-up, or of an early part of a hand-over, is that of other work.
+        is_part = (
+            CLEANUP_OF in task.spec.labels or task.spec.labels.get(HAND_OVER, task.id) != task.id
+        )
+        if entry is None:
+            continue
+        failures = entry.failures + 1 if change.kind == 'task_failed' else 0
+        if entry.schedule.after_success_s and not is_part:
+            since = task.ended_at if change.kind == 'task_done' else entry.since
+            entry = replace(entry, since=since, after=task.ended_at, failures=failures)
+        elif entry.schedule.whenever and change.kind != 'task_cancelled':
+            entry = replace(entry, failures=failures)
+        state.schedules[name] = entry
 
 
 @rule.register(SaveJob)
@@ -183,7 +203,8 @@ def _rescheduled(
 ) -> ScheduleEntry:
     by_s = step.after - step.before
     if state.all_have(Feature.KEPT_WAITS):
-        if entry.schedule.every_s and (not wrong_since or entry.since > wrong_since):
+        interval_s = entry.schedule.every_s or entry.schedule.after_success_s
+        if interval_s and (not wrong_since or entry.since > wrong_since):
             return replace(entry, since=entry.since + by_s, after=entry.after + by_s)
         if step.before < EARLIEST_DATE <= step.after:  # it has not missed the years since 1970
             return replace(entry, since=entry.since + by_s, after=step.after)

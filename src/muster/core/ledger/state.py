@@ -205,13 +205,13 @@ class ScheduleEntry(msgspec.Struct, frozen=True):
 
     schedule: Schedule
     since: float
-    """From which its intervals count."""
+    """From which its intervals count; with `after_success_s`, its last success."""
     after: float
     """All occurrences up to this time are dealt with."""
     last_task: TaskId = ''
     tasks_made: int = 0
     failures: int = 0
-    """How many tasks of a standing order have failed in a row."""
+    """How many tasks have failed in a row, if what they do decides when the next one is made."""
 
 
 LONGEST_SEQUENCE = 64

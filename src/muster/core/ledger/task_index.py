@@ -30,6 +30,8 @@ HAND_OVER, LOADED, TOGETHER = 'hand_over', 'loaded', 'together'
 """A task is a part of a hand-over; has reports of loads; may take several robots at once."""
 FAILING = 'failing'
 """See `Task.keeps_failing`."""
+ROUND = 'round'
+"""A task waits for the order of its stops."""
 UNDONE = (TaskState.FAILED, TaskState.CANCELLED)
 
 Age: TypeAlias = tuple[int, TaskId]
@@ -84,6 +86,8 @@ class TaskIndex:
             is_linked = spec.predecessors or spec.starts_with or spec.requester == TEAM
             is_pressing = spec.deadline_s or spec.priority >= HIGH_PRIORITY
             is_special = task.is_interrupted or task.loads or task.group or spec.robots_needed > 1
+            is_withheld = is_withheld or spec.any_order
+            is_special = is_special or spec.any_order
             if is_linked or is_pressing or is_special or spec.labels or task.setbacks:
                 self._mark(task)
             if task.state is TaskState.PENDING and not (task.is_interrupted or is_withheld):
@@ -215,6 +219,8 @@ def _marks(task: Task) -> Iterator[str]:
         yield TOGETHER
     if task.may_have_been_done:
         yield RESTORED
+    if spec.any_order and task.state is TaskState.PENDING:
+        yield ROUND
     if task.keeps_failing:
         yield FAILING
     for name in (SCHEDULE, CLEANUP_OF):

@@ -32,6 +32,7 @@ from muster.core.ledger.commands import (
     FollowSteps,
     InterruptTask,
     NoteStep,
+    OrderRound,
     ReadyForTask,
     RecallTask,
     ReturnTask,
@@ -42,6 +43,7 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.history import follow_clock
+from muster.core.ledger.rounds import order_round
 from muster.core.ledger.section import (
     KEPT,
     LOST,
@@ -185,6 +187,7 @@ SECTION = Section(
         SubmitTask: requests.submit,
         CancelTask: requests.cancel,
         AmendTask: requests.amend,
+        OrderRound: order_round,
         TakeBackTask: requests.take_back,
         FollowSteps: missions.follow_steps,
         InterruptTask: requests.interrupt,

@@ -45,6 +45,7 @@ def award(state: LedgerState, command: AwardTasks) -> Applied:
             and task.state is TaskState.PENDING
             and not (task.is_interrupted or (state.job_records and state.job_wait(task.id)))
             and one.attempt == task.attempt + 1
+            and not task.spec.any_order
             and all(map(state.is_present, crew := _crew(one)))
             and not (task.group and state.busy_with_mates(task).intersection(crew))
         ):

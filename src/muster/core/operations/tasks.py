@@ -15,10 +15,18 @@ from muster.core.operations.stations import VALUES_OPTION, values_flaw
 
 def _features_of(request: types.SetSchedule | types.SaveJob | types.Submit | types.Patch) -> int:
     """Return the features that a request for work needs beyond those of every team."""
-    spec = request.schedule.spec if isinstance(request, types.SetSchedule) else request.spec
-    stays = any(step.may_stay for step in (*spec.steps, *spec.on_cancel, *spec.on_failure))
-    is_guarded = isinstance(request, types.SetSchedule | types.SaveJob) and bool(request.if_match)
-    return Feature.REACH * stays | Feature.REVISIONS * is_guarded
+    if isinstance(request, types.SetSchedule):
+        own = Feature.ROUNDS * bool(request.schedule.after_success_s)
+        return own | Feature.REVISIONS * bool(request.if_match) | _needs(request.schedule.spec)
+    is_guarded = isinstance(request, types.SaveJob) and bool(request.if_match)
+    return Feature.REVISIONS * is_guarded | _needs(request.spec)
+
+
+def _needs(spec: types.TaskSpec) -> int:
+    needed = Feature.ROUNDS * spec.any_order
+    for step in (*spec.steps, *spec.on_cancel, *spec.on_failure):
+        needed |= Feature.REACH * step.may_stay | (_needs(step.task) if step.task else 0)
+    return needed
 
 
 _row = partial(Operation, role=Role.DISPATCHER)

@@ -289,6 +289,8 @@ def schedule_row(status: ScheduleStatus) -> Document:
         **_work(schedule.spec),
         'every_s': schedule.every_s,
         'whenever': schedule.whenever,
+        'after_success_s': schedule.after_success_s,
+        'due_by': round(status.due_by, 1),
         'cron': schedule.cron,
         'time_zone': schedule.time_zone,
         'next': round(status.next_at, 1),

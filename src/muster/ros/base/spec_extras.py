@@ -37,6 +37,7 @@ class Recurrence(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown
     skips_if_open: bool = False
     """Release 0.2.0 refuses a request with it."""
     whenever: str = ''
+    after_success_s: float = 0.0
 
 
 class Selection(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):

@@ -24,6 +24,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.oblivion import Oblivion
+from muster.core.coordinator.leader.round_planner import RoundPlanner
 from muster.core.coordinator.leader.timekeeper import Timekeeper
 from muster.core.coordinator.planning.hopeless import hopeless
 from muster.core.coordinator.planning.planner import Planner
@@ -108,6 +109,7 @@ class LeaderTerm(abc.ABC):
         )
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s, outbox.warn)
+        self._rounds = RoundPlanner(replica.ledger)
         self._house_kept_at = -math.inf
         self._planner = Planner(config, replica.ledger)
         parts = config, replica, outbox, self._planner, time.now, group, is_top
@@ -193,6 +195,8 @@ class LeaderTerm(abc.ABC):
             self._replica.propose(f'load {load.cargo.name}', load)
         for one in due_occurrences(self._ledger, self._config, now.node):
             self._replica.propose(f'schedule {one.name} {one.after}', one)
+        for order in self._rounds.due(self._config.roadmap):
+            self._replica.propose(f'round {order.task_id}', order)
         for service in self.services:
             service.lead(now)
         if self._ledger.duty.idle_orders and self._config.idle != 'forecast':

@@ -40,6 +40,7 @@ from muster.core.ledger.receipts import task_number
 from muster.core.loads import with_default_transfers
 from muster.core.missions import CHARGE, from_step, step_spec
 from muster.core.parameters import ACCEPTED_LEVELS, is_too_deep
+from muster.core.rounds import round_flaws
 from muster.core.services.learning.types.corrections import STATED, Corrections
 from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.step_checks import NESTED_FOLLOW_UPS, has_follow_ups
@@ -136,6 +137,8 @@ def _objections(
     yield from label_flaws(spec)
     if config.stations or spec.steps:
         yield from station_flaws(with_default_transfers(spec), config.stations)
+    if spec.any_order:
+        yield from round_flaws(spec)
     if spec.once or spec.keeps_load:
         yield 'once: only a step has such rules; submit a mission with this task as its step'
     if any(step.kind == MEET for steps in step_lists(spec).values() for step in steps):

@@ -93,7 +93,15 @@ def schedule_flaws(schedule: Schedule, config: CoordinatorConfig, now: float) ->
         yield f'name: {schedule.name[:64]!r} must be 1 to 64 letters, digits, ".", "_" or "-"'
     if schedule.spec.predecessors or schedule.spec.starts_with:
         yield 'a recurring task cannot depend on other tasks; make a mission of them'
-    if schedule.whenever:
+    if schedule.after_success_s:
+        if schedule.every_s or schedule.cron or schedule.whenever or schedule.skips_missed:
+            yield 'after_success_s: it excludes every_s, cron, whenever and skips_missed'
+        if not SHORTEST_INTERVAL_S <= schedule.after_success_s <= LONGEST_INTERVAL_S:
+            yield (
+                f'after_success_s: {schedule.after_success_s:g}, but must be within '
+                f'{SHORTEST_INTERVAL_S:g} to {LONGEST_INTERVAL_S:g}'
+            )
+    elif schedule.whenever:
         yield from standing_order_flaws(schedule, config.stations)
     elif bool(schedule.every_s) == bool(schedule.cron):
         yield 'a schedule needs either every_s or cron, and not both'

@@ -21,7 +21,7 @@ from muster.core.types import ScheduleStatus
 MISSED_AFTER_S = 60.0
 """[s] of delay from which an occurrence counts as missed. Longer than any failover."""
 BACKOFF_S, LONGEST_BACKOFF_S = 10.0, 600.0
-"""[s] between the tasks of a standing order after a failure. It doubles with each further one."""
+"""[s] between the tasks of a schedule after a failure. It doubles with each further one."""
 MOST_UNSTARTED = 4
 """A standing order has at most so many tasks that no robot has begun."""
 _ROUNDING = 1e-5
@@ -33,6 +33,9 @@ def next_occurrence(entry: ScheduleEntry, config: CoordinatorConfig) -> float:
     schedule = entry.schedule
     if schedule.whenever:
         return math.inf
+    if schedule.after_success_s:
+        pause_s = min(schedule.after_success_s, _backoff_s(entry) if entry.failures else math.inf)
+        return entry.after + pause_s
     if schedule.every_s:
         passed = math.floor((entry.after - entry.since) / schedule.every_s + _ROUNDING)
         return entry.since + (passed + 1) * schedule.every_s
@@ -42,6 +45,18 @@ def next_occurrence(entry: ScheduleEntry, config: CoordinatorConfig) -> float:
         return math.inf
 
 
+def _next_task(entry: ScheduleEntry, ledger: Ledger, config: CoordinatorConfig) -> float:
+    """Work that counts from its last success has no next time while its task is open."""
+    is_open = entry.schedule.after_success_s and ledger.index.labelled(
+        SCHEDULE, entry.schedule.name
+    )
+    return math.inf if is_open else next_occurrence(entry, config)
+
+
+def _backoff_s(entry: ScheduleEntry) -> float:
+    return min(BACKOFF_S * 2.0 ** min(entry.failures - 1, 10), LONGEST_BACKOFF_S)
+
+
 def due_occurrences(ledger: Ledger, config: CoordinatorConfig, at: float) -> list[FireSchedule]:
     """What a leader is to propose at team time `at`. A full ledger makes schedules wait."""
     if ledger.count_open >= config.most_open_tasks:
@@ -49,15 +64,15 @@ def due_occurrences(ledger: Ledger, config: CoordinatorConfig, at: float) -> lis
     return [
         FireSchedule(name, entry.after, due, at - MISSED_AFTER_S, at)
         for name, entry in ledger.schedules.items()
-        if (due := next_occurrence(entry, config)) <= at
+        if (due := _next_task(entry, ledger, config)) <= at
     ] + list(_due_standing_orders(ledger, at))
 
 
 def _due_standing_orders(ledger: Ledger, at: float) -> Iterator[FireSchedule]:
     """An order is due if its station has a load, or room, that no task has claimed."""
     for name, entry in ledger.schedules.items():
-        order, pause_s = entry.schedule, BACKOFF_S * 2 ** min(entry.failures - 1, 10)
-        is_resting = entry.failures and abs(at - entry.after) < min(pause_s, LONGEST_BACKOFF_S)
+        order = entry.schedule
+        is_resting = entry.failures and abs(at - entry.after) < _backoff_s(entry)
         if not order.whenever or is_resting or _has_enough_tasks(ledger, entry):
             continue
         configs, table = ledger.station_configs(), ClaimTable(ledger)
@@ -93,9 +108,15 @@ def schedule_statuses(ledger: Ledger, config: CoordinatorConfig) -> tuple[Schedu
     return tuple(
         ScheduleStatus(
             schedule=entry.schedule,
-            next_at=due if math.isfinite(due := next_occurrence(entry, config)) else 0.0,
+            next_at=due if math.isfinite(due := _next_task(entry, ledger, config)) else 0.0,
             last_task=entry.last_task,
             tasks_made=entry.tasks_made,
+            due_by=_due_by(entry),
         )
         for _, entry in sorted(ledger.schedules.items())
     )
+
+
+def _due_by(entry: ScheduleEntry) -> float:
+    interval_s = entry.schedule.after_success_s
+    return interval_s and entry.since + interval_s + entry.schedule.spec.deadline_s

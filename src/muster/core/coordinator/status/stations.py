@@ -216,7 +216,7 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Cause]:
     yield from (_about_occupants(name, ledger) for name in unsent(ledger))
     for name, entry in ledger.schedules.items():
         if entry.failures > MOST_MISSES:
-            what = f'the tasks of the standing order {name} keep failing'
+            what = f'the tasks of the schedule {name} keep failing'
             yield _blocked(Subject('schedule', name), what, 'see `muster tasks`')
 
 

@@ -79,6 +79,8 @@
  * @property {Stop[]} stops
  * @property {number} every_s
  * @property {string} whenever the station of a standing order
+ * @property {number} after_success_s
+ * @property {number} due_by after which such work is overdue
  * @property {string} cron
  * @property {string} time_zone
  * @property {number} next 0: never

@@ -23,6 +23,8 @@ export function schedulesView(team, steering, choose) {
   const rows = new Map();
 
   const jobs = element('div');
+  const late = element('ul.overdue');
+  const overdue = element('div', {}, element('h2', {}, 'Overdue'), late, element('h2', {}, 'All schedules'));
 
   /** @param {'job' | 'schedule'} what @param {string} id */
   const editButtons = (what, id) => [
@@ -60,7 +62,7 @@ export function schedulesView(team, steering, choose) {
   return {
     name: 'schedules',
     title: 'Schedules',
-    node: element('section.view', {}, element('div.controls', {}, element('div', {}, add)), element('div.schedules', {}, nothing, list, jobs)),
+    node: element('section.view', {}, element('div.controls', {}, element('div', {}, add)), element('div.schedules', {}, overdue, nothing, list, jobs)),
     /** @param {import('../live/team.js').Patch | null} patch */
     update(patch) {
       if (!patch || patch.jobs) {
@@ -82,17 +84,22 @@ export function schedulesView(team, steering, choose) {
         parts.choices.hidden = Boolean(steering.mayNot);
       }
       nothing.hidden = rows.size > 0;
+      const due = Object.values(schedules).filter((one) => one.after_success_s && one.due_by < now);
+      const lines = due.sort((a, b) => a.due_by - b.due_by).map((one) => `${one.name}: by ${duration(now - one.due_by)}`);
+      overdue.hidden = !lines.length;
+      if (lines.join('') !== late.textContent) late.replaceChildren(...lines.map((text) => element('li', {}, text)));
     },
     mark() {},
   };
 }
 
 /** @param {Schedule} schedule @param {number} now */
-function timing({ every_s, whenever, cron, time_zone, next, made, last_task }, now) {
+function timing({ every_s, after_success_s, whenever, cron, time_zone, next, made, last_task }, now) {
   const interval = every_s % 60 ? `${+every_s.toFixed(3)} s` : duration(every_s);
   const times = [cron ? `${cron} (${time_zone})` : `every ${interval}`, next ? `next in ${duration(next - now)}` : 'does not occur again'];
+  const bySuccess = [`${duration(after_success_s)} after its last success`, next && times[1]];
   return [
-    ...(whenever ? [`whenever ${whenever} is ready`] : times),
+    ...(whenever ? [`whenever ${whenever} is ready`] : after_success_s ? bySuccess : times),
     made ? `${made} made, last ${last_task}` : '',
   ]
     .filter(Boolean)

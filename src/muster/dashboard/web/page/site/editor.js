@@ -344,6 +344,14 @@ export class Editor {
       if (!stays && document.hasFocus()) this.#keepRetyped();
     };
     const choices = element('div.choices.whole', {}, element('button.button.primary', { type: 'submit', name: 'submit' }, subject ? 'Change' : 'Add'));
+    if (subject && kind !== 'lane') {
+      const copy = (/** @type {State} */ now) => ({ ...form.read(), old: null, name: freeName(now, subject.id) });
+      const onclick = () => {
+        this.#isRetyped = false;
+        this.#edit(copy);
+      };
+      choices.append(element('button.button', { type: 'button', title: 'Add another with these values', onclick }, 'Copy'));
+    }
     if (subject) choices.append(element('button.button.grave', { type: 'button', onclick: () => this.#remove(subject) }, 'Delete'));
     return this.#room.replaceChildren(element('form.entry', { 'aria-label': NOUNS[kind], onsubmit, oninput, onfocusout }, ...form.fields, choices));
   }
