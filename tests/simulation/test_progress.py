@@ -399,3 +399,19 @@ def test_robots_queue_for_a_slow_lift_without_an_alert_or_a_second_attempt(tmp_p
             assert not alerts(team) and team.now - began < 700
         assert [team.client.task(one).attempt for one in ids] == [1, 1]
         assert team.now - began > 300
+
+
+def test_work_behind_an_area_is_reported_although_leaders_keep_changing(tmp_path):
+    with VirtualTeam(write_hall(tmp_path, 'aaa')) as team:
+        team.client.pause()
+        team.client.submit('go_to', ['c'])
+        spill = {'kind': 'keep_out', 'polygon': [[-1, 2], [1, 2], [1, 4], [-1, 4]]}
+        world = json.loads(team.client.site().text) | {'areas': {'spill': spill}}
+        assert team.client.apply_site(json.dumps(world)).is_applied
+        team.client.resume()
+        for _ in range(3):
+            team.switch_off(old := team.leader)
+            team.run(3)
+            team.switch_on(old)
+            team.run(14)
+        assert 'tasks_blocked:spill' in [one.id for one in team.client.alerts()]

@@ -135,8 +135,9 @@ class StuckTasks:
                 held = _of_held_robot(wait.blocked_by, ledger, robots)
                 found += ((x, alert_s - STALL_S) for x in held)
             lines = _of_wait(wait, task, config, ledger)
+            left_s = alert_s - _barred_s(task, ledger, at) * (wait.kind is WaitKind.AREA)
             found += [
-                (replace(x, facts=Facts(wait=wait, robot=task.robot)), alert_s) for x in lines
+                (replace(x, facts=Facts(wait=wait, robot=task.robot)), left_s) for x in lines
             ]
         if explanation.refusals and not explanation.offers:  # Its partners wait for it.
             waits = tuple(one for one in waits if one.kind is not WaitKind.JOINT_AWARD)
@@ -148,6 +149,13 @@ class StuckTasks:
             cause = self._causes.setdefault(key, _Cause(line, task.id, now + after_s, now))
             if cause.seen_at != now:
                 cause.line, cause.task_id, cause.seen_at = line, task.id, now
+
+
+def _barred_s(task: Task, ledger: Ledger, at: float) -> float:
+    """For how long the site has been as it is while a task has waited. Leaders may change more
+    often than an alert takes, so they do not count that for themselves."""
+    changed_at = ledger.duty.sites.current.at if ledger.duty.sites is not None else 0.0
+    return max(at - max(task.submitted_at, task.awarded_at, changed_at), 0.0)
 
 
 def _is_watched(task: Task, ledger: Ledger) -> bool:
