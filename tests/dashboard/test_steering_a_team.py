@@ -69,6 +69,12 @@ def serve(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Serve]:
     signs in."""
     (tmp_path / 'hall.yaml').write_text(HALL)
     (tmp_path / 'trio.yaml').write_text(getattr(request, 'param', TRIO))
+    with team_up(tmp_path, 'trio.yaml') as page_at:
+        yield page_at
+
+
+@contextmanager
+def team_up(tmp_path: Path, team_file: str) -> Iterator[Serve]:
     environment = {
         **os.environ,
         **dict.fromkeys(('XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME'), str(tmp_path)),
@@ -98,7 +104,7 @@ def serve(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Serve]:
             link = [*MUSTER, 'operators', 'link', '--port', taken]
             yield subprocess.check_output(link, env=environment, text=True).strip()
 
-    with running('up', 'trio.yaml'):
+    with running('up', team_file):
         yield page_at
 
 

@@ -10,6 +10,7 @@ import os
 import re
 import shlex
 import signal
+import time
 from contextlib import ExitStack, contextmanager
 
 import pytest
@@ -224,3 +225,17 @@ def test_actions_sessions_and_figures_tell_the_truth(desk):
     expect(desktop.locator('#who')).to_have_text('ann')
     desk.command('operators', 'remove', 'ann')
     expect(desktop.locator('#who')).to_have_text('Sign in')
+
+
+def test_a_schedule_that_the_page_has_changed_runs_on_the_real_clock(desk):
+    page = desk.pages['desktop']
+    spec = {'kind': 'go_to', 'stops': [{'pose': {'x': 0, 'y': 0}}], 'priority': 7}
+    desk.ask(type='set_schedule', schedule={'name': 'tick', 'cron': '0 0 1 1 *', 'spec': spec})
+    open_tab(page, 'schedules')
+    page.locator('.schedule').get_by_role('button', name='Edit').click()
+    page.get_by_role('textbox', name='Cron').fill('* * * * *')
+    page.get_by_role('button', name='Save changes').click()
+    expect(page.locator('.schedule')).to_contain_text('task_0001')
+    task = page.evaluate("async () => (await fetch('tasks/task_0001')).json()")['spec']
+    due = float(task['labels']['occurrence'])
+    assert (task['priority'], due % 60) == (7, 0) and 0 <= time.time() - due < 30

@@ -197,6 +197,12 @@ standing order:
         name: totes
         whenever: belt
         spec: {kind: carry_parcel, stops: [{place: belt}, {place: $a}], labels: {feature: standing order}}
+rounds:
+  share: 0.1
+  work: {kind: go_to, stops: [$a, $b], any_order: true}
+  events:
+    - request: set_schedule
+      schedule: {name: check, after_success_s: 20, spec: {kind: go_to, stops: [{place: $a}, {place: $b}], any_order: true}}
 machine:
   bays: {press: [west, machine]}
   team: {stations: {press: {reported: true}}}
