@@ -54,13 +54,13 @@ def picture(page, name):
 
 def test_a_saved_job_guards_its_places_and_becomes_a_standing_order(tmp_path, monkeypatch):
     monkeypatch.setenv('PRESS_PASSWORD', PASSWORD)
-    machine, folder = Press(tmp_path), tmp_path / 'shop'
-    monkeypatch.setenv('XDG_CONFIG_HOME', str(folder))
-    _, world = read_team(write_project(folder, machine.port))
-    mission = yaml.safe_load((folder / 'mission.yaml').read_text())
+    machine = Press(tmp_path)
+    monkeypatch.setenv('XDG_CONFIG_HOME', str(tmp_path))
+    _, world = read_team(write_project(tmp_path, machine.port))
+    mission = yaml.safe_load((tmp_path / 'mission.yaml').read_text())
     with (
         machine,
-        team_up(folder, 'team.yaml') as serve,
+        team_up(tmp_path, 'team.yaml') as serve,
         serve(0) as address,
         open_browser() as web,
     ):
@@ -98,6 +98,7 @@ def test_a_saved_job_guards_its_places_and_becomes_a_standing_order(tmp_path, mo
         page.reload()
         open_tab(page, 'schedules')
         press(page, 'Copy …')
+        expect(page.get_by_label('Stop 1').first).to_have_value('blanks')
         picture(page, 'standing_order')
         page.get_by_role('button', name='Ask the team').dblclick()
         expect(page.locator('.schedule')).to_contain_text('task_000')

@@ -135,7 +135,7 @@ KINDS = {
     'site_outdated': IncidentKind('{name} lacks the present site'),
     'slow_disk': IncidentKind('The disk of {name} is slow', 'low'),
     'source_silent': IncidentKind('A silent node restricts {name}', 'high'),
-    'station_blocked': IncidentKind('{name} holds tasks up'),
+    'station_blocked': IncidentKind('{name} needs attention'),
     'stop_restored': IncidentKind('An earlier stop is in force again', 'high', is_shared=True),
     'storage_failed': IncidentKind('{name} cannot write its log', 'high'),
     'stray_data': IncidentKind('{name} has data in a wrong folder', 'low'),

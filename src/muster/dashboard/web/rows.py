@@ -315,7 +315,7 @@ def _step(step: Step) -> Document:
 
 def _work(spec: TaskSpec) -> Document:
     stops = spec.stops or [stop for step in spec.steps for stop in step.stops]
-    return {'kind': spec.kind, 'stops': [*map(_stop, stops)]}
+    return {'kind': spec.kind, 'stops': [one.group or _stop(one) for one in stops]}
 
 
 def _giver(task: Task) -> str:

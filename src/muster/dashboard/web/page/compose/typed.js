@@ -116,9 +116,9 @@ export function offsetOf({ now }) {
   return now > WALL_TIME_S ? 0 : Date.now() / 1000 - now;
 }
 
-/** @param {{place?: string, pose?: {x: number, y: number, level?: string}}} stop */
-function stopText({ place, pose: { x, y, level } = { x: 0, y: 0 } }) {
-  return place || `${x}, ${y}${level ? `@${level}` : ''}`;
+/** @param {{place?: string, group?: string, pose?: {x: number, y: number, level?: string}}} stop */
+function stopText({ place, group, pose: { x, y, level } = { x: 0, y: 0 } }) {
+  return group || place || `${x}, ${y}${level ? `@${level}` : ''}`;
 }
 
 /** @param {string} text @param {Document} now */
