@@ -9,7 +9,6 @@ optimum is left by exchanging two neighbouring parts of the path.
 
 from __future__ import annotations
 
-import random
 from collections.abc import Generator
 
 import numpy as np
@@ -17,8 +16,12 @@ from numpy.typing import NDArray
 
 Path = list[int]
 KICKS_PER_NODE, MOST_KICKS = 10, 300
+TOLERANCE = 1.04
+"""The search also goes on from a path that is this much longer than the best."""
 LONGEST_MOVED = 3
 """Nodes that Or-opt moves together."""
+_STRIDES = 2**0.5, 3**0.5, 5**0.5
+"""Their multiples spread the three cuts of a kick evenly, so that no chance is needed."""
 _NO_WAY = 1e7
 _GAIN = 1e-6
 
@@ -30,21 +33,21 @@ def shortest_round(costs: NDArray[np.float64]) -> Generator[None, None, Path]:
     """
     count = len(costs)
     table = np.pad(np.minimum(costs, _NO_WAY), (0, 1))  # The added node is a free end.
-    best, rng = [0], random.Random(0)
-    left = set(range(1, count))
+    best, left = [0], set(range(1, count))
     while left:
         best.append(min(left, key=table[best[-1]].__getitem__))
         left.remove(best[-1])
     best.append(count)
-    path, best_cost = best, np.inf
-    for _ in range(min(KICKS_PER_NODE * count, MOST_KICKS) if count > 2 else 0):
+    path, base, best_cost = best, best, np.inf
+    for kick in range(min(KICKS_PER_NODE * count, MOST_KICKS) if count > 2 else 0):
         while (better := _improved(table, path)) is not None:
             path = better
             yield
         if (cost := table[path[:-1], path[1:]].sum()) < best_cost + _GAIN:
             best, best_cost = path, cost
-        a, b, c = sorted(rng.sample(range(1, count + 1), 3))
-        path = [*best[:a], *best[b:c], *best[a:b], *best[c:]]
+        a, b, c = sorted(1 + int(count * (kick * step % 1)) for step in _STRIDES)
+        base = path if cost <= TOLERANCE * best_cost else base
+        path = [*base[:a], *base[b:c], *base[a:b], *base[c:]]
         yield
     return best[1:-1]
 
