@@ -116,9 +116,13 @@ export function tasksView(team, choose) {
     const belongs = KINDS[chosen];
     /** @type {Record<string, number>} */
     const counts = { open: 0, waiting: 0, confirm: 0, done: 0, failed: 0, cancelled: 0 };
+    const all = Object.keys(team.now.tasks);
+    const tasks = all.map((id) => team.now.tasks[id]);
+    for (const kind of Object.keys(counts)) counts[kind] = tasks.filter(KINDS[kind]).length;
     const ids = [];
-    for (const [id, task] of Object.entries(team.now.tasks)) {
-      for (const kind of Object.keys(counts)) if (KINDS[kind](task)) counts[kind]++;
+    for (let place = 0; place < all.length; place++) {
+      const id = all[place];
+      const task = tasks[place];
       if (!belongs(task)) continue;
       if (words.length && !fits(words, `${id} ${task.kind} ${loadsOf(id, task)} ${stops(task)} ${task.crew ?? ''} ${task.labels ?? ''} ${task.requester ?? ''}`)) continue;
       ids.push(id);

@@ -19,8 +19,6 @@ const SPARE = 4;
 export class Rows {
   /** @type {string[]} */
   #ids = [];
-  /** @type {Map<string, number>} */
-  #places = new Map();
   /** @type {{node: HTMLElement, parts: Parts, id: string, place: number}[]} */
   #pool = [];
   #chosen = '';
@@ -67,13 +65,12 @@ export class Rows {
     const top = this.node.scrollTop;
     const first = this.#ids[Math.floor(top / this.height)];
     this.#ids = ids;
-    this.#places = new Map(ids.map((id, place) => [id, place]));
     this.spacer.style.height = `${ids.length * this.height}px`;
     this.nothing.hidden = ids.length > 0;
     this.node.setAttribute('role', ids.length ? 'listbox' : 'group');
     if (!ids.length) this.nothing.textContent = nothing;
-    const place = this.#places.get(first);
-    if (growsOnTop && top > 0 && place !== undefined) {
+    const place = growsOnTop && top > 0 ? ids.indexOf(first) : -1;
+    if (place >= 0) {
       this.node.scrollTop = place * this.height + (top % this.height);
     }
     this.#lay();
@@ -87,8 +84,8 @@ export class Rows {
   /** @param {string} id marks a row as the chosen one; '' marks none */
   mark(id) {
     this.#chosen = id;
-    const place = this.#places.get(id);
-    if (place !== undefined) this.#reveal(place);
+    const place = id ? this.#ids.indexOf(id) : -1;
+    if (place >= 0) this.#reveal(place);
     this.#lay();
   }
 
@@ -141,7 +138,7 @@ export class Rows {
       row.node.setAttribute('aria-setsize', String(this.#ids.length));
       this.fill(row.parts, id);
     }
-    if (this.#places.has(this.#chosen)) {
+    if (this.#chosen && this.#ids.includes(this.#chosen)) {
       this.node.setAttribute('aria-activedescendant', `${this.kind}-${this.#chosen}`);
     } else {
       this.node.removeAttribute('aria-activedescendant');
@@ -160,7 +157,7 @@ export class Rows {
   /** @param {KeyboardEvent} event */
   #press(event) {
     const page = Math.max(Math.floor(this.node.clientHeight / this.height) - 1, 1);
-    const place = this.#places.get(this.#chosen) ?? -1;
+    const place = this.#ids.indexOf(this.#chosen);
     /** @type {Record<string, number>} */
     const goals = {
       ArrowDown: place + 1,
