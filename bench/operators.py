@@ -29,6 +29,7 @@ from team_topics import bytes_per_second
 from teleoperation import teleoperation_figures
 from tests.dashboard.invented_team import InventedTeam
 from tests.dashboard.page_stage import PageStage
+from view_times import view_figures
 
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
@@ -59,6 +60,7 @@ AIMS = {
     'event_to_screen_ms_p99': 300.0,
     'estop_command_stop_ms_max': 1000.0,
     'estop_click_stop_ms_max': 100.0,
+    'view_vs_empty': 2.0,
     'record_overhead': 0.05,
     'status_bytes_s': 50_000.0,
 }
@@ -81,6 +83,9 @@ def main() -> None:
     report.figures |= {f'{name}_200_robots': value for name, value in large.items()}
     with sync_playwright() as tools:
         report.figures |= event_figures(lambda address: open_page(tools, address), 4 * seconds)
+    with sync_playwright() as tools:
+        sizes = (1000, 100, 1) if chosen.quick else (100_000, 5000, 7)
+        report.figures |= view_figures(lambda address: open_page(tools, address), WORLD, *sizes)
     if ESTOP_ROUNDS:
         with sync_playwright() as tools:
             rounds = 2 if chosen.quick else ESTOP_ROUNDS
@@ -100,6 +105,9 @@ def main() -> None:
         'which does not grow with what else the computer does. Events are timed from the robot '
         'that tells them, over DDS and `muster dashboard`, with 50 robots that speak five times a '
         'second. 200 robots have 5,000 tasks. '
+        '`view_*` is the least of seven times from a click on a tab until its picture, on a '
+        'page that has just loaded, with 100,000 archived and 5,000 waiting tasks, and '
+        'with none. '
         'A stop ends when the last of three simulated robots is sent zero velocity. '
         '`teleop_stop_s` is the longest of 20 times from the last command of a driver over HTTP '
         'to a zero velocity. '

@@ -147,7 +147,8 @@ def check_against_the_document(served):
     import schemathesis
 
     schema = schemathesis.openapi.from_url(f'{served.urls[0]}/api/v1/openapi.json')
-    for path in ('/team', '/tasks', '/actions', '/tasks/{task_id}/explanation', '/events/page'):
+    lists = ('/team', '/tasks', '/actions', '/account', '/events/page')
+    for path in (*lists, '/tasks/{task_id}/explanation'):
         response = requests.get(
             f'{served.urls[0]}/api/v1{path.format(task_id="task_0002")}',
             params={'cursor': '0'} if 'events' in path else {},

@@ -6,7 +6,7 @@
 import pytest
 from traffic.floors import dead_end
 
-from muster.scenarios.campaigns.bottleneck import bottleneck
+from muster.core.shift.bottleneck import bottleneck
 from muster.scenarios.campaigns.running import OK, Job, play, run_job
 
 from .sites import CASES, plan_of, rates

@@ -12,9 +12,9 @@ import pytest
 from click.testing import CliRunner
 
 from muster.cli.main import cli
+from muster.core.shift.bottleneck import AISLE, ROBOTS, Resource
 from muster.scenarios.campaigns.analysis import smallest_teams, team_of
 from muster.scenarios.campaigns.judging import Verdict
-from muster.scenarios.campaigns.measuring import AISLE, ROBOTS, Resource
 from muster.scenarios.campaigns.rows import rows
 from muster.scenarios.campaigns.running import CRASHED, Outcome
 from muster.scenarios.campaigns.store import open_store

@@ -20,9 +20,8 @@ from muster.api.server import add_api
 from muster.api.tokens import Tokens
 from muster.client.errors import NoTeamError, NotFoundError, RefusedError
 from muster.client.sites import SiteFile, compare
-from muster.client.transport import CameraPicture, DriveState, EventPage, Status, StopReport
+from muster.client.transport import CameraPicture, DriveState, StopReport
 from muster.core.coordinator.status.explanation import Explanation, PricedOffer
-from muster.core.ledger.history import Event
 from muster.core.ledger.task import Task
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import (
@@ -51,36 +50,12 @@ from muster.runtime.access.house_key import HouseKey
 from muster.runtime.access.operators import OperatorsFile
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.share import find_config
-from muster.runtime.storage.archive import TaskFilter
 
-from .invented_team import InventedTeam
+from .invented_archives import InventedArchives
 
 KEY = HouseKey(b'of the account that serves')
 NOBODY = Path('there/is/no/such/file')
 """Of operators."""
-
-
-class MadeUpArchive:
-    """The part of a client's transport that the history reads."""
-
-    def __init__(self) -> None:
-        self.team: InventedTeam | None = None
-        self.records: list[Task] = []
-        self.pages_read = 0
-        self.happened: list[Event] = []
-
-    async def status(self) -> Status:
-        if self.team is None:
-            raise MusterError('no team was found')
-        return Status(now=self.team.now, team=self.team.team, robots=self.team.robots, alerts=())
-
-    async def tasks(self, wanted: TaskFilter, limit: int, is_archived: bool) -> list[Task]:
-        self.pages_read += 1
-        return wanted.select(self.records)[-limit:]
-
-    async def events(self, cursor: str, wait_s: float) -> EventPage:
-        page = self.happened[int(cursor) :][:3]
-        return EventPage(tuple(page), str(int(cursor) + len(page)))
 
 
 def picture(kind: str = 'JPEG') -> bytes:
@@ -144,7 +119,7 @@ class MadeUpContact:
         self.stopped: list[tuple[set[RobotId], bool]] = []
         self.stopped_by: list[str] = []
         self.is_deaf = False
-        self.archive = MadeUpArchive()
+        self.archive = InventedArchives()
         self.robots = MadeUpRobots()
 
     @property
@@ -231,6 +206,7 @@ class PageStage:
         self._loop.call_soon_threadsafe(self._loop.stop)
         self._thread.join()
         self._loop.close()
+        self.contact.archive.close()
 
     @property
     def address(self) -> str:

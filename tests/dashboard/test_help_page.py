@@ -13,7 +13,6 @@ from msgspec.structs import replace
 
 from muster.client.transport import DriveCommand
 from muster.core.coordinator.base.views import Controls
-from muster.core.ledger.history import Event
 from muster.core.types import AnswerHelp, HelpRequest
 
 from .page_hands import assert_accessible, open_tab, playwright
@@ -150,19 +149,19 @@ def test_requests_for_help_are_counted_for_a_day_and_a_week(page, stage):
 
     def happen(days, kind, number, **data):
         at, data = archive.team.now - days * DAY_S, {'id': str(number), 'cause': 'stuck', **data}
-        archive.happened.append(Event(id='', kind=kind, at=at, data=data))
+        archive.add_event(kind, at, data)
 
     for number, days in enumerate((8, 3, 0.5)):
         happen(days, 'help_requested', number)
         happen(days, 'task_done', number)
         happen(days, 'help_answered', number, action='retry', waited_s=20.0 * number)
-    assert history(stage)['week']['help']['outcomes'] == [['retry', 2]]
+    assert history(stage, 'week')['help']['outcomes'] == {'retry': 2}
     happen(0.2, 'help_requested', 3, cause='fallen')
     happen(0.1, 'help_ended', 3, waited_s=900.0)
     happen(0.1, 'help_requested', 4)
-    day, week = (history(stage)[period]['help'] for period in ('day', 'week'))
-    assert dict(day['outcomes']) == {'retry': 1, 'unanswered': 1, 'open': 1}
-    assert (week['causes'], week['median_s']) == ([['stuck', 3], ['fallen', 1]], 30.0)
+    day, week = (history(stage, period)['help'] for period in ('day', 'week'))
+    assert day['outcomes'] == {'retry': 1, 'unanswered': 1, 'open': 1}
+    assert (week['causes'], week['median_s']) == ({'stuck': 3, 'fallen': 1}, 30.0)
     open_tab(page, 'history')
     expect(page.locator('.wait-row', has_text='stuck').locator('.number')).to_have_text('2')
 

@@ -21,9 +21,7 @@ from muster.dashboard.outlook import FRESH_S, Outlooks
 from muster.dashboard.report.figures import robot_figures
 from muster.dashboard.server import past_events
 from muster.dashboard.web.event_list import EventList
-from muster.dashboard.web.help_figures import HelpHistory
 from muster.dashboard.web.rows import robot_row, task_row
-from muster.dashboard.web.shift_figures import EndedTask, figures
 from muster.execution.building_status import BuildingStatus
 from muster.invariants.record import Record
 from muster.testing import VirtualTeam
@@ -169,10 +167,13 @@ def test_waiting_for_help_is_no_use_of_a_robot(tmp_path):
         walked_s = team.now - begin
         team.run(100.0)
         team.client.answer_help('r1', 'done')
-        task, history = handle.wait(10), HelpHistory(team.transport())
-        asyncio.run(history.read(begin))
-        found = figures([EndedTask.of(task)], ['r1'], begin, team.now, history.waits())
-        assert found['use'][0][1] * (team.now - begin) == pytest.approx(walked_s, abs=1.5)
+        handle.wait(10)
+        team.run(4.0)
+        found = team.client.account()
+        seconds = {one.label: one.seconds for one in (*found.time, *found.waits)}
+        assert seconds['walking empty'] + seconds['handling'] == pytest.approx(walked_s, abs=2.5)
+        assert seconds['waiting for help'] == pytest.approx(100.0, abs=1.5)
+        assert (found.help.causes, found.help.outcomes) == ({'asked': 1}, {'done': 1})
 
 
 def test_nor_does_a_report_count_it_as_work():

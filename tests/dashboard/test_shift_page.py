@@ -7,14 +7,13 @@
 
 from __future__ import annotations
 
+import csv
 import json
 import os
-import random
 from pathlib import Path
 from urllib.request import urlopen
 
 import pytest
-from msgspec.structs import replace
 
 from muster.core.coordinator.base.views import Controls
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
@@ -27,7 +26,7 @@ from muster.runtime.brake import STOPPED
 
 from . import test_traffic
 from .invented_team import InventedTeam
-from .page_hands import open_tab, playwright
+from .page_hands import assert_accessible, open_tab, playwright
 from .test_page import WORLD, Show, browser, complaints, page, stage, unconfirmed_mission  # noqa: F401
 
 pytestmark = pytest.mark.browser
@@ -99,21 +98,13 @@ def stop_all(show, request_id='anna/1'):
 
 def fill_archive(stage, team):
     """Every 500 s for eight days a task waits for 20 s and takes 250 s; each tenth fails."""
-    team.now = 30 * DAY_S
-    archive = stage.contact.archive
-    archive.team, count, rng = team, int(8 * DAY_S / 500), random.Random(1)
-    for number in range(1, count + 1):
-        at, place = team.now - 500 * (count - number) - 300, rng.choice([*WORLD.places])
-        times = {'submitted_at': at, 'started_at': at + 20, 'ended_at': at + 270}
-        done = task(number, place, state=TaskState.DONE, robot='g1_2', **times)
-        detail = f'failed {number} times, last on g1_2: {place}: blocked for {number}.5 s'
-        failed = replace(done, state=TaskState.FAILED, detail=detail)
-        archive.records.append(done if number % 10 else failed)
-    return archive
+    team.now = 1.8e9
+    stage.contact.archive.fill(team, int(8 * DAY_S / 500), 500.0)
+    return stage.contact.archive
 
 
-def history(stage):
-    with urlopen(f'{stage.address}history', timeout=30) as answer:
+def history(stage, period):
+    with urlopen(f'{stage.address}history?period={period}', timeout=30) as answer:
         return json.load(answer)
 
 
@@ -190,17 +181,37 @@ def test_robots_on_other_levels_are_found(page, stage):
     expect(page.locator('.robot-row:visible')).to_contain_text(['g1_3'])
 
 
-def test_a_day_and_a_week_are_summed_up(page, stage):
-    fill_archive(stage, Show(stage).team)
+@pytest.mark.parametrize('size', [(1280, 720), (360, 740)], ids=['desktop', 'phone'])
+def test_the_account_of_several_days_is_shown_and_exported(page, stage, size):
+    page.set_viewport_size({'width': size[0], 'height': size[1]})
+    team = Show(stage).team
+    fill_archive(stage, team).off.add('g1_5')
     open_tab(page, 'history')
-    rows = page.locator('.history .wait-row')
+
+    def row(title, name):
+        group = page.locator('.history .group', has=page.get_by_role('heading', name=title))
+        return group.locator('.wait-row', has_text=name).locator('.number').last
+
     for period, done, failed in (('24 hours', 155, 18), ('7 days', 1089, 121)):
         page.locator('.chip', has_text=period).click()
-        expect(rows.filter(has_text='done').locator('.number')).to_have_text(str(done))
-        expect(rows.filter(has_text='blocked').locator('.number')).to_have_text(str(failed))
-        expect(rows.filter(has_text='longest')).to_contain_text('20 s')
-        expect(rows.filter(has_text='g1_2')).to_contain_text('50%')
-        expect(rows.filter(has_text='g1_1').locator('.number')).to_have_text('0%')
+        expect(row('Tasks', 'done')).to_have_text(str(done))
+        expect(row('Failures', 'blocked')).to_have_text(str(failed))
+        expect(row('Waiting for a start', 'longest')).to_have_text('20 s')
+        expect(row("The robots' time", 'unknown')).to_have_text('20%')
+        expect(row("The robots' time", 'walking loaded')).to_have_text('2%')
+        expect(row('Waiting by cause', '<b>press')).to_have_text('5%')
+        expect(page.locator('.history .limit')).to_contain_text('station <b>press')
+        expect(page.locator('.history .late').first).to_contain_text(
+            'waiting for station <b>press'
+        )
+    expect(page.get_by_role('img', name='idle 50%')).to_have_count(1)
+    expect(page.locator('.robot-time', has_text='g1_5')).to_contain_text('unknown')
+    assert page.locator('.history').evaluate('node => node.scrollWidth <= node.clientWidth')
+    assert_accessible(page)
+    with page.expect_download() as download:
+        page.get_by_role('link', name='CSV').click()
+    rows = list(csv.reader(download.value.path().read_text('utf-8-sig').splitlines()))
+    assert ['tasks', '', 'done', '', '1089', '', '', ''] in rows
 
 
 def test_the_history_says_when_it_cannot_be_read(page, stage, complaints):
@@ -208,22 +219,6 @@ def test_the_history_says_when_it_cannot_be_read(page, stage, complaints):
     open_tab(page, 'history')
     expect(page.locator('.history')).to_contain_text('no team was found')
     complaints[:] = [one for one in complaints if '409' not in one]
-
-
-def test_the_history_reads_only_new_tasks_and_notices_another_team(stage):
-    archive = fill_archive(stage, InventedTeam(WORLD))
-    old = archive.records[-700]
-    archive.records[-700] = replace(old, state=TaskState.PENDING, ended_at=0.0)
-    done = history(stage)['week']['done']
-    archive.records[-700] = old
-    assert history(stage)['week']['done'] == done + 1
-    archive.pages_read = 0
-    assert history(stage)['week']['done'] == done + 1
-    assert archive.pages_read == 1
-    now = archive.team.now
-    archive.records = [task(1, state=TaskState.DONE, submitted_at=now - 60, ended_at=now)]
-    week = history(stage)['week']
-    assert (week['done'], week['span_s']) == (1, 60)
 
 
 @pytest.mark.sweep

@@ -26,7 +26,7 @@ from pydantic import (
 )
 
 from muster.client import wire
-from muster.client.models import Model, Moment, Name, PeriodModel, Text
+from muster.client.models import Model, Moment, Name, PeriodModel, ShiftModel, Text
 from muster.client.sites import DEFAULT_NAME
 from muster.client.transport import ANSWER_S
 from muster.core.operations.row import Operation
@@ -63,16 +63,23 @@ class TaskQuery(Query):
     """Wait up to this long for the task to end."""
 
 
+def _number(text: Any) -> Any:
+    """A query has only text, and a moment that is a number as text would be a duration."""
+    return float(text) if isinstance(text, str) and re.fullmatch(_NUMBER, text) else text
+
+
+class AccountQuery(Query, ShiftModel):
+    """The period of an account; by default the last 24 hours."""
+
+    model_config = Query.model_config
+    _numbers = field_validator(*ShiftModel.model_fields, mode='before')(_number)
+
+
 class TasksQuery(Query, PeriodModel):
     """A task must match all filters."""
 
     model_config = Query.model_config
-
-    @field_validator(*PeriodModel.model_fields, mode='before')
-    @classmethod
-    def _numbers_are_team_time(cls, text: Any) -> Any:
-        """A query has only text, and a number as text would be a duration."""
-        return float(text) if isinstance(text, str) and re.fullmatch(_NUMBER, text) else text
+    _numbers = field_validator(*PeriodModel.model_fields, mode='before')(_number)
 
     state: Annotated[list[State], Field(max_length=6)] = Field(default=[])
     """Any of these states."""

@@ -22,6 +22,7 @@ from muster.api import background, inputs
 from muster.api.problems import ProblemError, refused
 from muster.client import models, wire
 from muster.client.incidents import read_incidents
+from muster.client.orders.export import account_csv
 from muster.client.remedies import apply_remedy
 from muster.client.sites import SiteChange, SiteEdit, SiteFile, rollback_edit
 from muster.client.transport import (
@@ -42,6 +43,7 @@ from muster.core.operations.row import Http, Operation
 from muster.core.operations.table import OPERATIONS
 from muster.core.remedies import Remedy
 from muster.core.services.rollout.status import Models
+from muster.core.shift.account import ShiftAccount
 from muster.core.types import Request, Response
 from muster.runtime.access.operators import Right
 from muster.runtime.site_listing import SiteMap
@@ -505,6 +507,18 @@ async def list_closures(call: Call) -> wire.Closures:
 async def list_webhooks(call: Call) -> wire.Deliveries:
     """Read how far each webhook has been served, and why not further."""
     return wire.Deliveries(tuple(await call.team.deliveries()))
+
+
+@_route('GET', '/account', ShiftAccount, inputs.AccountQuery)
+async def get_account(call: Call) -> ShiftAccount:
+    """Read what was done in a period, what is late, and where the robots' time went."""
+    return await call.team.account(*call.query.limits)
+
+
+@_route('GET', '/account/csv', bytes, inputs.AccountQuery)
+async def get_account_csv(call: Call) -> bytes:
+    """Download the account of a period as CSV."""
+    return account_csv(await call.team.account(*call.query.limits)).encode(errors='replace')
 
 
 @_route('GET', '/actions', wire.Actions, inputs.ActionsQuery)

@@ -49,6 +49,7 @@ GROUPS = {
         'status',
         'alerts',
         'tasks',
+        'account',
         'result',
         'explain',
         'resources',

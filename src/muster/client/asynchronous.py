@@ -64,6 +64,7 @@ from muster.core.operations.table import OPERATIONS
 from muster.core.remedies import Remedy
 from muster.core.services.rollout.status import Models
 from muster.core.services.vehicles.types.messages import VehicleView
+from muster.core.shift.account import ShiftAccount
 from muster.core.stations import StationStatus
 from muster.core.types import (
     MusterError,
@@ -645,6 +646,22 @@ class AsyncClient:
     async def actions(self, ids: Iterable[TaskId] = (), limit: int | None = None) -> list[Action]:
         """Who asked for what and when, oldest first; only about these tasks, if any are named."""
         return await self._transport.actions(_several(ids), 2**31 if limit is None else limit)
+
+    async def account(
+        self,
+        since: float | str | date | None = None,
+        until: float | str | date | None = None,
+        last: float | str | None = None,
+    ) -> ShiftAccount:
+        """What was done in a period, what is late, and where the robots' time went.
+
+        `since` and `until` are dates, or team time as numbers. `last` is a duration, such as
+        `'8h'`, that takes the place of `since`. The default is the last 24 hours.
+        """
+        from muster.client.models import ShiftModel, parse
+
+        period = parse(ShiftModel, {'since': since, 'until': until, 'last': last})
+        return await self._transport.account(*period.limits)
 
     async def schedules(self) -> list[types.ScheduleStatus]:
         """The recurring tasks."""

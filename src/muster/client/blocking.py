@@ -207,6 +207,7 @@ class Client:
     task = _blocking(AsyncClient.task)
     wait = _blocking(AsyncClient.wait)
     actions = _blocking(AsyncClient.actions)
+    account = _blocking(AsyncClient.account)
     schedules = _blocking(AsyncClient.schedules)
     overdue = _blocking(AsyncClient.overdue)
     models = _blocking(AsyncClient.models)

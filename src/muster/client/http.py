@@ -42,6 +42,7 @@ from muster.core.ledger.history import Action
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.services.rollout.status import Models
+from muster.core.shift.account import ShiftAccount
 from muster.core.types import (
     UNREADABLE,
     ConfigurationError,
@@ -201,6 +202,11 @@ class HttpTransport:
 
         found = await newest(min(limit, 10_000))  # A server of release 0.7.0 refuses more.
         return await newest(limit) if len(found) == 10_000 < limit else found
+
+    async def account(self, since: float, until: float, last_s: float) -> ShiftAccount:
+        given = {'since': since, 'until': until, 'last': 0.0 if since else last_s}
+        query = [(name, repr(value)) for name, value in given.items() if value]
+        return await self._read('/account', ShiftAccount, query, slow_s=FETCH_S)
 
     async def events(self, cursor: str | None, wait_s: float) -> EventPage:
         query = [] if cursor is None else [('cursor', cursor)]

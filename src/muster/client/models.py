@@ -375,6 +375,28 @@ class PeriodModel(Model):
         }
 
 
+class ShiftModel(Model):
+    """The period of an account; by default the last 24 hours."""
+
+    since: Moment | None = None
+    """RFC 3339, a date (its start), or team time as a number."""
+    until: Moment | None = None
+    """By default, now."""
+    last: Delay | None = None
+    """The length of the period, in place of `since`."""
+
+    @pydantic.model_validator(mode='after')
+    def _check_start(self) -> Any:
+        if self.since and self.last:
+            raise ValueError('`since` and `last` both say when the period begins: give one')
+        return self
+
+    @property
+    def limits(self) -> tuple[float, float, float]:
+        """The arguments of `Transport.account`."""
+        return self.since or 0.0, self.until or 0.0, self.last or 86_400.0
+
+
 class TaskModel(WorkOptions):
     """A task for one skill."""
 

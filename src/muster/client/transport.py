@@ -22,6 +22,7 @@ from muster.core.radio import MotionBound
 from muster.core.remedies import Remedy
 from muster.core.services.rollout.status import Models
 from muster.core.services.vehicles.types.messages import VehicleView
+from muster.core.shift.account import ShiftAccount
 from muster.core.stations import StationStatus
 from muster.core.types import (
     Delivery,
@@ -215,6 +216,9 @@ class Transport(SiteSource, Protocol):
 
     async def actions(self, task_ids: Sequence[TaskId], limit: int) -> list[Action]:
         """The newest requests that the team has answered, oldest first."""
+
+    async def account(self, since: float, until: float, last_s: float) -> ShiftAccount:
+        """Sum up a period of team time. `until` 0 means now, and `since` 0 `last_s` before it."""
 
     async def events(self, cursor: str | None, wait_s: float) -> EventPage:
         """The events after a cursor, waiting up to `wait_s` for one. Without a cursor: no events,

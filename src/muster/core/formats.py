@@ -12,7 +12,7 @@ The formats and their migrations:
   starts; a kill at any point loses nothing.
 - Ledger snapshot, version 2. Fields that version 1 lacks are empty.
 - Operators file, version 2. It is rewritten atomically at the next change.
-- Archive, version 2. Tables for labels and events are added when the robot starts.
+- Archive, version 3. Tables for labels, events and times are added when the robot starts.
 - Site and result stores, version 1. A folder without `format.json` gets one when the robot starts.
 - All others have version 1: key files, the signer list, the webhooks file, recordings, event logs,
   the model store, YAML files, `located.json`, `stops.json`, learning records, campaign results,

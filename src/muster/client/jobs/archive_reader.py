@@ -85,7 +85,7 @@ def read_events(
     FailedError
         no robot keeps events.
     """
-    robots = yield from link.archives(_living(link))
+    robots = yield from link.archives(living(link))
     unasked = sorted(robots, key=lambda robot: robot != link.event_source)
     is_from_start = after[0] == 0
     answers: dict[RobotId, Found] = {}
@@ -110,7 +110,7 @@ def read_events(
     if calls or not robots or any(one.error == BUSY for one in answers.values()):
         return (), True
     if not keepers and committed > after[0] and all(one.error for one in answers.values()):
-        raise FailedError(_reasons({robot: one.error for robot, one in answers.items()}))
+        raise FailedError(reasons({robot: one.error for robot, one in answers.items()}))
     if resumes_at and is_from_start:
         return (yield from read_events(link, (resumes_at, WHOLE_ENTRY), committed))
     if resumes_at:
@@ -127,11 +127,12 @@ def read_events(
 def has_no_later_events(link: Link, after: Position) -> Job[bool]:
     """Whether the leader's archive ends here. The newest log entries need not be commands."""
     leader = (yield from link.found()).leader
-    found = (yield from _ask(link, {leader: Query(events_after=after)}))[leader]
+    found = (yield from ask_each(link, {leader: Query(events_after=after)}))[leader]
     return not (found.error or found.events or found.resumes_at)
 
 
-def _living(link: Link) -> list[RobotId]:
+def living(link: Link) -> list[RobotId]:
+    """The robots that the leader hears."""
     team = link.observer.team
     return [one.robot for one in team.robots if one.is_alive] if team is not None else []
 
@@ -147,16 +148,16 @@ def scan(
 
     At most one page of each robot is in memory, and at most `limit` rows are read from each.
     """
-    robots = yield from link.archives(_living(link))
+    robots = yield from link.archives(living(link))
     errors, is_answered = {} if errors is None else errors, False
-    errors |= {robot: 'it offers none' for robot in _living(link) if robot not in robots}
+    errors |= {robot: 'it offers none' for robot in living(link) if robot not in robots}
     for query in queries if limit > 0 else ():
         first = msgspec.structs.replace(query, limit=min(limit, MOST_ROWS))
         unread = {robot: first for robot in robots if errors.get(robot) != NO_ANSWER}
         pages: dict[RobotId, list[Any]] = {}
         while unread:
             due = {robot: one for robot, one in unread.items() if not pages.get(robot)}
-            for robot, found in (yield from _ask(link, due)).items():
+            for robot, found in (yield from ask_each(link, due)).items():
                 asked, rows = unread.pop(robot), list[Any](found.tasks or found.actions)
                 errors |= {robot: found.error} if found.error else {}
                 is_answered |= not found.error
@@ -176,7 +177,7 @@ def scan(
             merged = {row_key(x): x for x in whole} if query.of_actions else _merged_tasks(whole)
             take(sorted(merged.values(), key=row_key))
     if not is_answered and limit > 0:
-        raise FailedError(_reasons(errors))
+        raise FailedError(reasons(errors))
 
 
 def _merged_tasks(tasks: Sequence[Task]) -> dict[TaskId, Task]:
@@ -192,12 +193,14 @@ def _merged_tasks(tasks: Sequence[Task]) -> dict[TaskId, Task]:
     return merged
 
 
-def _reasons(errors: dict[RobotId, str]) -> str:
-    reasons = '; '.join(f'{robot}: {error}' for robot, error in sorted(errors.items()))
-    return f'no archive can be read: {reasons or "no robot offers one"}'
+def reasons(errors: dict[RobotId, str]) -> str:
+    """The message for the case that no archive has answered."""
+    each = '; '.join(f'{robot}: {error}' for robot, error in sorted(errors.items()))
+    return f'no archive can be read: {each or "no robot offers one"}'
 
 
-def _ask(link: Link, queries: Mapping[RobotId, Query]) -> Job[dict[RobotId, Found]]:
+def ask_each(link: Link, queries: Mapping[RobotId, Query]) -> Job[dict[RobotId, Found]]:
+    """Ask robots at once, and repeat each query until it is answered or its time is up."""
     calls: list[tuple[RobotId, Future[Found]]] = []
 
     def silent() -> set[RobotId]:

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from muster.client.incidents import Incident
 from muster.client.jobs import queries, site_change
 from muster.client.jobs.runner import JobRunner, SomeLink
+from muster.client.jobs.shift_account import read_account
 from muster.client.sites import SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.client.transport import (
     Alert,
@@ -18,6 +19,7 @@ from muster.client.transport import (
 )
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
+from muster.core.shift.account import ShiftAccount
 from muster.core.types import (
     NOTICES,
     Delivery,
@@ -45,6 +47,10 @@ class JobTransport(JobRunner[SomeLink]):
 
     async def actions(self, task_ids: Sequence[TaskId], limit: int) -> list[Action]:
         return await self.run(lambda link: queries.actions(link, task_ids, limit))
+
+    async def account(self, since: float, until: float, last_s: float) -> ShiftAccount:
+        sum_up = await self.run(lambda link: read_account(link, since, until, last_s))
+        return await self.compute(sum_up)
 
     async def events(self, cursor: str | None, wait_s: float) -> EventPage:
         return await self.run(lambda link: queries.events(link, cursor, wait_s))

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Writes tasks as CSV, in which no text is taken for a formula.
+"""Writes tasks and accounts as CSV, in which no text is taken for a formula.
 
 Text that a spreadsheet would run as a formula gets a leading apostrophe.
 """
@@ -10,32 +10,75 @@ from __future__ import annotations
 
 import csv
 import io
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime, timezone
 
 from muster.core.ledger.task import Task
+from muster.core.shift.account import ShiftAccount, Spent
 from muster.core.types import LEVEL_MARK, Stop
 from muster.runtime.files.moments import YEAR_2001_S
-from muster.runtime.files.table import as_text
+from muster.runtime.files.table import as_name, as_text
 
 HEADINGS = (
     *('task', 'kind', 'stops', 'state', 'robot', 'priority', 'attempt', 'step', 'submitted'),
     *('started', 'ended', 'deadline', 'detail', 'parameters', 'requester', 'request_id'),
 )
+ACCOUNT_HEADINGS = ('section', 'subject', 'item', 'name', 'count', 'seconds', 'share', 'detail')
 
 
 def tasks_csv(tasks: Sequence[Task]) -> str:
-    """One row for each task, and a column for each label.
-
-    Text beyond ASCII gets a byte order mark, without which Excel assumes another encoding.
-    """
+    """One row for each task, and a column for each label."""
     labels = sorted({name for task in tasks for name in task.spec.labels})
+    rows = ((*_cells(x), *(x.spec.labels.get(name, '') for name in labels)) for x in tasks)
+    return _csv(((*HEADINGS, *(f'label.{name}' for name in labels)), *rows), as_text)
+
+
+def account_csv(found: ShiftAccount) -> str:
+    """One row for each figure, so that a spreadsheet can filter and pivot them."""
+    width = len(ACCOUNT_HEADINGS)
+    rows = ((*row, *[None] * (width - len(row))) for row in _account_rows(found))
+    return _csv((ACCOUNT_HEADINGS, *rows), as_name)
+
+
+def period_text(found: ShiftAccount) -> str:
+    """The start and the end of an account."""
+    return f'from {_time(found.since) or 0} to {_time(found.until)}'
+
+
+def _account_rows(found: ShiftAccount) -> Iterator[tuple[object, ...]]:
+    def counts(section: str, counted: Mapping[str, int]) -> list[tuple[object, ...]]:
+        return [(section, '', item, '', count) for item, count in counted.items()]
+
+    def times(section: str, subject: str, spent: Iterable[Spent]) -> list[tuple[object, ...]]:
+        return [
+            (section, subject, x.cause or x.activity, x.name, '', x.seconds, x.share, x.label)
+            for x in spent
+        ]
+
+    yield 'period', '', '', '', '', round(found.until - found.since, 1), '', period_text(found)
+    ended = {'done': found.done, 'failed': found.failed, 'cancelled': found.cancelled}
+    yield from counts('tasks', ended | {'late': found.late_count})
+    yield from counts('done', found.done_by_kind) + counts('failed', found.failures)
+    for item, seconds in zip(('median', 'p95', 'longest'), found.start_waits_s, strict=False):
+        yield 'start_wait', '', item, '', '', seconds
+    if (limit := found.limit) is not None:
+        yield 'limit', '', limit.kind, limit.name, '', limit.waited_s, limit.use, limit.summary
+    yield from times('time', '', found.time) + times('waiting', '', found.waits)
+    for robot, spent in found.robots.items():
+        yield from times('robot', robot, spent)
+    for robot, why in found.unread.items():
+        yield 'unread', robot, '', '', '', '', '', why
+    for task in found.late:
+        yield 'late', task.id, task.state.lower(), task.kind, '', task.late_s, '', task.why
+        yield from times('late_time', task.id, task.time)
+    if found.help is not None:
+        yield from counts('help', found.help.causes) + counts('answers', found.help.outcomes)
+
+
+def _csv(rows: Iterable[Iterable[object]], guard: Callable[[str], str]) -> str:
+    """Text beyond ASCII gets a byte order mark, without which Excel assumes another encoding."""
     out = io.StringIO()
-    writer = csv.writer(out)
-    writer.writerow((*HEADINGS, *(f'label.{name}' for name in labels)))
-    for task in tasks:
-        cells = (*_cells(task), *(task.spec.labels.get(name, '') for name in labels))
-        writer.writerow(as_text(cell) if isinstance(cell, str) else cell for cell in cells)
+    csv.writer(out).writerows((guard(x) if isinstance(x, str) else x for x in row) for row in rows)
     text = out.getvalue()
     return text if text.isascii() else f'\ufeff{text}'
 

@@ -69,6 +69,7 @@ from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
 from muster.core.coordinator.status.result_copies import ResultCopies
+from muster.core.coordinator.status.time_sheet import TimeSheet
 from muster.core.coordinator.task_explainer import TaskExplainer
 from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.history import HistoryRecorder
@@ -198,6 +199,7 @@ class Coordinator:
         self._area_alert = AreaAlert(config, self._outbox)
         self._site_alerts = SiteAlerts(config, self.ledger, self.sites, self._outbox)
         self.result_copies = ResultCopies(config.me, self.ledger, config.result_room)
+        self._time_sheet = TimeSheet(config, self.ledger, self._performer, self.time)
         self._clock = ClockReporter(self._outbox, self.time)
         self._inbox = Inbox(
             config.me,
@@ -487,6 +489,8 @@ class Coordinator:
         self._position_alert.sensed(report, now.work, is_member)
         if event.floor is not None:
             self._area_alert.sensed(report, now)
+        if self.config.archive_s:
+            self._outbox.archive(self._time_sheet.sensed(event))
 
     def _on_own_event(self, event: Event, now: Instant) -> None:
         self.services.step(event, now)

@@ -14,6 +14,7 @@ from typing import Any, TypeAlias
 import msgspec
 
 from muster.core.ledger.commands import NoteDelivery, fields_of
+from muster.core.ledger.sheet import Sheet
 from muster.core.ledger.state import Applied, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.time_steps import TimeStep
@@ -83,6 +84,8 @@ class Archive(msgspec.Struct, frozen=True):
     now: float = 0.0
     """[s] the ledger's newest stamp, from which ages count; 0 to take that of the records."""
     time_steps: tuple[TimeStep, ...] = ()
+    sheet: Sheet | None = None
+    """Of this robot's own time."""
 
 
 class HistoryRecorder:

@@ -61,6 +61,8 @@ class SiteRules:
     """[s/m] that the team's rule for people adds while nobody is there."""
     opening_s: Mapping[str, float] = field(default_factory=dict, compare=False)
     """[s] that each door takes to open, where the site states that."""
+    doors: Mapping[str, Pose2D] = field(default_factory=dict, compare=False)
+    """The middle of each door."""
 
     def __bool__(self) -> bool:
         return bool(self.one_way or self.speed_limits or self.lifts)

@@ -23,6 +23,12 @@ DAY_NUMBERS = (45_000, 73_000)
 """How spreadsheets store the dates from 2023 to 2099."""
 FORMULA_STARTS = ('=', '+', '-', '@', '\t', '\r', '\n')
 """A spreadsheet runs a cell that begins with one of these, unless an apostrophe precedes it."""
+_LIKE_A_VALUE = re.compile(
+    r'true|false|(?=.*\d)(?:[-+\d .,:/%$€£()eT]|[ap]m|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct'
+    r'|nov|dec)[a-z]{0,6}){1,40}',
+    re.IGNORECASE,
+)
+"""It has no quotes, so that it can be written as a constant between them."""
 _ERROR = re.compile(
     r'#[¡¿]?(?:DIV/0|VALUE|REF|NAME|NUM|NULL|SPILL|CALC|ERROR|FIELD|BLOCKED|CONNECT|BUSY|UNKNOWN'
     r'|WERT|BEZUG|ZAHL|ÜBERLAUF|VALEUR|NOM|NOMBRE|NUL|VALOR|VALORE|RIF|NOME|WAARDE|VERW|NAAM'
@@ -192,6 +198,11 @@ def is_error(cell: str) -> bool:
 def as_text(cell: str) -> str:
     """A cell that no spreadsheet takes for a formula; `Table` reads it back as it was."""
     return f"'{cell}" if cell.lstrip("' ").startswith(FORMULA_STARTS) else cell
+
+
+def as_name(cell: str) -> str:
+    """Like `as_text`, and a name such as 00123, 1.10 or MAR1 becomes no number or date either."""
+    return f'="{cell}"' if _LIKE_A_VALUE.fullmatch(cell) else as_text(cell)
 
 
 def find_header(rows: Iterator[Row], is_header: Callable[[list[str]], bool]) -> Row | None:

@@ -401,7 +401,13 @@ class World(Strict):
         first = self.level_of('')
         opening_s = {door.name: door.opening_s for door in self.doors if door.opening_s}
         return SiteRules(
-            frozenset(self.one_way), limits, lifts, first, self.planning_speed, opening_s=opening_s
+            frozenset(self.one_way),
+            limits,
+            lifts,
+            first,
+            self.planning_speed,
+            opening_s=opening_s,
+            doors={door.name: self.door_pose(door) for door in self.doors},
         )
 
     def levels_upwards(self) -> list[str]:

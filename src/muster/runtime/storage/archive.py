@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""One robot's SQLite archive of ended tasks, operators' actions and the ledger's events.
+"""One robot's SQLite archive of ended tasks, operators' actions, events and its own time.
 
 The archive is history only: no decision of the team depends on it. The columns serve queries in
 SQL, and `record` holds the whole record as JSON.
@@ -22,9 +22,11 @@ from muster.core.ledger.history import WHOLE_ENTRY, Action, Archive, Event, Posi
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task, first_attempt
 from muster.core.model_versions import ModelFile
+from muster.core.shift.tally import Tally
 from muster.core.time_steps import time_ago
 from muster.core.types import RobotId, StorageError, TaskId, TaskState
 from muster.runtime.storage import reserve
+from muster.runtime.storage.archive_tally import OF_HELP, read_tally
 from muster.runtime.storage.sqlite_version import user_version
 
 FILE_NAME = 'archive.sqlite3'
@@ -32,6 +34,8 @@ IN_MEMORY = Path(':memory:')
 """The path of a simulated robot's archive. Threads may take turns at it."""
 MOST_ROWS = 500
 """In one answer: it is one ROS message, and clients ask for more page by page."""
+MOST_BRIEFS = 5000
+"""Likewise, of the tasks in a tally."""
 BUSY = 'the archive is busy; ask again later'
 NO_ARCHIVE = 'it keeps no archive: retention.archive_days is 0'
 WRITTEN_PER_BYTE = 4
@@ -58,6 +62,15 @@ MIGRATIONS = (
         PRIMARY KEY (entry, place));
     CREATE INDEX events_by_time ON events (at);
     CREATE TABLE spans (after INTEGER NOT NULL, last INTEGER NOT NULL);
+    """,
+    f"""
+    CREATE TABLE times (
+        since REAL NOT NULL, until REAL NOT NULL, activity TEXT NOT NULL, cause TEXT NOT NULL,
+        name TEXT NOT NULL, task_id TEXT NOT NULL, seconds REAL NOT NULL,
+        PRIMARY KEY (since, activity, cause, name, task_id)) WITHOUT ROWID;
+    CREATE INDEX events_of_help ON events (at) WHERE {OF_HELP};
+    DROP INDEX tasks_by_end;
+    CREATE INDEX tasks_by_end ON tasks (ended_at, number);
     """,
 )
 """Step n takes the schema from version n to n + 1, in one transaction. Only append.
@@ -126,6 +139,8 @@ class Query(msgspec.Struct, frozen=True, omit_defaults=True):
     """These two are as in `TaskFilter`. Earlier releases ignore them."""
     follows: RowKey | None = None
     """The last row of the page before. It replaces `offset`, except in releases before 0.6."""
+    tally: Period | None = None
+    """Asks for the `Tally` of a period instead; see `read_tally`. Earlier releases ignore it."""
 
 
 class Found(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -140,6 +155,7 @@ class Found(msgspec.Struct, frozen=True, omit_defaults=True):
     """The newest log entry that the archive has; 0 if the robot keeps no events."""
     resumes_at: int = 0
     """If there is a gap after `events_after`: the entry after which it has events again."""
+    tally: Tally | None = None
 
 
 class ArchiveFile:
@@ -200,6 +216,7 @@ class ArchiveFile:
         batches = list(batches)
         with self._errors(), self._db:
             head = self._add_events(batches)
+            self._add_sheets(batches)
             for batch in batches:
                 times += (event.at for event in batch.events if event.at)
                 if not (batch.tasks or batch.actions):
@@ -223,6 +240,17 @@ class ArchiveFile:
                 last = batches[-1]
                 self._expire(time_ago(last.now or max(times), self._keep_s, last.time_steps))
         self._head = head
+
+    def _add_sheets(self, batches: Sequence[Archive]) -> None:
+        """They expire by their own time, because an idle team's ledger has no new stamps."""
+        sheets = {batch.sheet.since: batch.sheet for batch in batches if batch.sheet}.values()
+        self._db.executemany(
+            'INSERT OR REPLACE INTO times VALUES (?, ?, ?, ?, ?, ?, ?)',
+            ((one.since, one.until, *entry, s) for one in sheets for entry, s in one.seconds),
+        )
+        if sheets:
+            before = time_ago([*sheets][-1].until, self._keep_s, batches[-1].time_steps)
+            self._db.execute('DELETE FROM times WHERE since < ?', (before,))
 
     def _with_robots(self, task: Task) -> Task:
         """The team's view of a task names a squad. Keep the robots from that squad's view, whose
@@ -263,6 +291,7 @@ class ArchiveFile:
         self._db.execute(f'DELETE FROM labels WHERE task_id IN (SELECT id {old})', (before,))
         self._db.execute(f'DELETE {old}', (before,))
         self._db.execute('DELETE FROM actions WHERE at < ?', (before,))
+        self._db.execute('DELETE FROM times WHERE since < ?', (before,))
         expired = 'SELECT MAX(entry) FROM events INDEXED BY events_by_time WHERE at > 0 AND at < ?'
         last = self._db.execute(expired, (before,)).fetchone()
         if last[0] is not None:
@@ -276,6 +305,10 @@ class ArchiveFile:
             with self._errors():
                 return self._events(query.events_after, min(max(query.limit, 1), MOST_ROWS))
         ids = query.task_ids[:MOST_ROWS]
+        if query.tally is not None:
+            page = min(max(query.limit, 0), MOST_BRIEFS), min(max(query.offset, 0), 2**31)
+            with self._errors():
+                return Found(tally=read_tally(self._db, query.tally, ids, page))
         if query.of_actions:
             rows = self._select('actions', {'task_id': ids}, 'at DESC, request_id', query)
             return Found(actions=tuple(_decoded(rows, Action)))

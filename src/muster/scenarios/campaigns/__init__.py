@@ -7,7 +7,7 @@
 `staging` turns one configuration and seed into a scenario.
 `running` plays it, `activity` watches its robots, and `measuring` and `waits` give its metrics.
 `store` keeps the results, and `study` makes the runs that a grid lacks or that `search` chooses.
-`rows` sums them up with `estimates`, `judging` and `bottleneck`, and `analysis` names the smallest
+`rows` sums them up with `estimates` and `judging`, and `analysis` names the smallest
 teams for `report`, with its `charts` and `wording`.
 
 May import `play` and `runs`, and everything below `scenarios`.

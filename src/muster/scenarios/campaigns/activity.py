@@ -13,22 +13,12 @@ from typing import NamedTuple
 
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.state import DOCK
+from muster.core.shift.bottleneck import AISLE, DOCKS, LIFT, STATION, Resource
 from muster.core.types import Pose2D, RobotId, TaskState, separation
 from muster.core.waits import WaitKind
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import spots_of
-from muster.scenarios.campaigns.measuring import (
-    AISLE,
-    CHARGING,
-    DOCKS,
-    DOWN,
-    EMPTY,
-    LIFT,
-    STATION,
-    WORK,
-    Resource,
-    Usage,
-)
+from muster.scenarios.campaigns.measuring import CHARGING, DOWN, EMPTY, WORK, Usage
 from muster.simulation.bodies.base import is_charge, is_errand
 from muster.simulation.bodies.executor_body import ExecutorBody
 from muster.simulation.given_team import GivenTeamRun

@@ -9,8 +9,8 @@ import math
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from muster.core.shift.bottleneck import ROBOTS
 from muster.scenarios.campaigns.campaign_file import Configuration, Plan
-from muster.scenarios.campaigns.measuring import ROBOTS
 from muster.scenarios.campaigns.rows import Row, rows
 from muster.scenarios.campaigns.search import next_jobs
 from muster.scenarios.campaigns.store import Store

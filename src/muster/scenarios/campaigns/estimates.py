@@ -13,8 +13,9 @@ from dataclasses import dataclass, field
 
 from scipy.special import stdtrit
 
+from muster.core.shift.bottleneck import Resource
 from muster.scenarios.campaigns.campaign_file import METRICS, SHARES
-from muster.scenarios.campaigns.measuring import Details, Resource
+from muster.scenarios.campaigns.measuring import Details
 from muster.scenarios.campaigns.waits import Waits
 
 Values = Sequence[float | None]

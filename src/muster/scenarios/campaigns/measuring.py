@@ -12,23 +12,15 @@ from typing import NamedTuple
 
 import numpy as np
 
+from muster.core.shift.bottleneck import DOCKS, ROBOTS, Resource
 from muster.scenarios.campaigns.campaign_file import ORDER_TIME, Plan
 from muster.scenarios.campaigns.waits import Waits
 
-ROBOTS, DOCKS, STATION, LIFT, AISLE = 'robots', 'docks', 'station', 'lift', 'aisle'
-"""What can limit a team."""
 WORK, CHARGING, DOWN, EMPTY = 'work', 'charging', 'down', 'empty'
 """What a robot that is not idle does, with its waits. `EMPTY` is that of its battery."""
 MOST_RESOURCES = 12
 """Of one kind, for which a run stores the use and the waiting."""
 BACKLOG_SAMPLES = 200
-
-
-class Resource(NamedTuple):
-    """Something that robots share, or the robots themselves."""
-
-    kind: str
-    name: str = ''
 
 
 @dataclass

@@ -8,11 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
-from muster.scenarios.campaigns.bottleneck import Bottleneck, bottleneck
+from muster.core.shift.bottleneck import ROBOTS, Bottleneck, bottleneck
 from muster.scenarios.campaigns.campaign_file import Configuration, Plan
 from muster.scenarios.campaigns.estimates import Estimate, Summary
 from muster.scenarios.campaigns.judging import Judgement, Verdict, judge
-from muster.scenarios.campaigns.measuring import ROBOTS
 from muster.scenarios.campaigns.store import CountedFallback, Store
 
 OF_SIZE = frozenset({'broken_invariants', 'energy_per_task_j'})

@@ -34,9 +34,9 @@ import itertools
 import math
 from collections.abc import Generator, Iterator, Sequence
 
+from muster.core.shift.bottleneck import ROBOTS
 from muster.scenarios.campaigns.campaign_file import Configuration, Plan
 from muster.scenarios.campaigns.judging import CAPACITY, THROUGHPUT, Verdict
-from muster.scenarios.campaigns.measuring import ROBOTS
 from muster.scenarios.campaigns.rows import Row, row_of
 from muster.scenarios.campaigns.running import Job
 from muster.scenarios.campaigns.store import Store

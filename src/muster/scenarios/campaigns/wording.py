@@ -10,11 +10,11 @@ import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from muster.core.shift.bottleneck import DOCKS, ROBOTS, Bottleneck
 from muster.scenarios.campaigns.analysis import SIZE_AXES, Answer
-from muster.scenarios.campaigns.bottleneck import Bottleneck
 from muster.scenarios.campaigns.campaign_file import Configuration, Goal, Plan, label
 from muster.scenarios.campaigns.judging import CAPACITY, THROUGHPUT, Verdict
-from muster.scenarios.campaigns.measuring import CHARGING, DOCKS, EMPTY, ROBOTS
+from muster.scenarios.campaigns.measuring import CHARGING, EMPTY
 from muster.scenarios.campaigns.rows import Row
 from muster.scenarios.campaigns.staging import described
 from muster.scenarios.campaigns.store import CountedFallback

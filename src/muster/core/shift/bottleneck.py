@@ -1,13 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Names what limits a team, from the use of robots and shared resources over its runs.
+"""Names what limits a team, from the use of robots and shared resources.
 
 The bottleneck is the first of these that applies:
 
 1. A station, lift or zone that is in use 85 % of the time.
-2. What robots wait for most, if that takes 15 % of their busy time: docks, a station, a lift or an
-  aisle.
+2. What robots wait for most, if that takes 15 % of their busy time: docks, a station, a lift, a
+  door or an aisle.
 3. A station, lift or zone that is in use nearly as much as the robots are.
 4. The robots.
 """
@@ -18,13 +18,20 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from muster.scenarios.campaigns.measuring import DOCKS, ROBOTS, Resource
-
+ROBOTS, DOCKS, STATION, LIFT, DOOR, AISLE = 'robots', 'docks', 'station', 'lift', 'door', 'aisle'
+"""What can limit a team."""
 HELD_UP = 0.15
 """Share of their busy time that robots must wait for one kind of resource to be limited by it."""
 NEARLY = 0.85
 """A resource is the limit if its use is this share of the robots' or more, because more robots
 could then add little. Its use leaves out the change from one robot to the next."""
+
+
+class Resource(NamedTuple):
+    """Something that robots share, or the robots themselves."""
+
+    kind: str
+    name: str = ''
 
 
 class Bottleneck(NamedTuple):
