@@ -14,10 +14,11 @@ from msgspec.structs import replace
 from tests.plane import pose
 from tests.small_sites import TOWER, ZONED, area, street
 
-from muster.core.coordinator.base.effects import ClearZone, OfflinePermit, Reroute
+from muster.core.coordinator.base.effects import ClearZone, OfflinePermit, Reroute, RuleHands
 from muster.core.floor.config import LAPSE_S
 from muster.core.floor.people import PeopleConfig
 from muster.core.health.handicaps import Handicap
+from muster.core.load_kinds import LoadKind
 from muster.core.site.local_rules import InForce
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Outcome, TaskSpec
@@ -97,6 +98,12 @@ def setting_down():
     return rig
 
 
+def with_slow_load():
+    rig = sensing(Rig(walk(9)), is_holding=True, held=('glass_1',))
+    rig.authority.rule_hands(RuleHands(load_kinds={'glass': LoadKind(0.2, ('glass_*',))}))
+    return rig
+
+
 CASES = {
     'stop': stopped,
     'fitness': lambda: sensing(leaving_a_lift(), level='low', is_localising=True),
@@ -109,6 +116,7 @@ CASES = {
     'doors and lifts': lambda: Rig(walk(9), at=1, world=DOORED),
     'lane speed': lambda: Rig(walk(9), at=1, world=SLOW_LANE),
     'top speed': lambda: Rig(walk(9), options={'max_speed': 0.25}),
+    'load speed': with_slow_load,
     'areas': in_areas,
     'floor': lambda: Rig(walk(9), permit()),
     'end': lambda: Rig(walk(9, outcome=Outcome.SUCCEEDED)),

@@ -11,9 +11,10 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.load_kinds import TOP_OVER_MEAN
 from muster.core.types import ConfigurationError
 from muster.runtime.files.gait_file import GaitFile
-from muster.runtime.files.team_file import TOP_OVER_MEAN, BodyBounds
+from muster.runtime.files.team_file import BodyBounds
 from muster.runtime.files.world_file import World as Site
 from muster_sim.bodies.battery import PowerModel
 from muster_sim.bodies.robot_model import TICK_S, model_of

@@ -40,6 +40,7 @@ class WorkFields(Model):
     labels: dict[str, str] = {}
     is_interruptible: bool = False
     any_order: bool = False
+    load_kind: str = ''
     requester: str = ''
 
 
@@ -69,4 +70,5 @@ class Options(TypedDict, total=False):
     labels: Mapping[str, str] | None
     is_interruptible: bool
     any_order: bool
+    load_kind: str
     requester: str

@@ -499,6 +499,9 @@ class TaskSpec(_Sparse, frozen=True, kw_only=True):
             'The task then shows that order.'
         ),
     ] = False
+    load_kind: Annotated[
+        str, Asked("One of the team's kinds of load, which limits the speed while it is carried.")
+    ] = ''
 
 
 class Schedule(_Sparse, frozen=True, kw_only=True):

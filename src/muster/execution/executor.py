@@ -359,7 +359,7 @@ class SkillExecutor:
             self.dead_man.tick(now)
         if view.has_own_hands and not view.senses_holding:
             view = replace(view, is_holding=parts.loads.tracker.is_holding)
-        self._is_holding = view.is_holding
+        self._is_holding, view = view.is_holding, parts.loads.limit_speed(view)
         if level := parts.building.arrival(view.pose.level, site_now):
             view = replace(view, pose=structs.replace(view.pose, level=level))
         situation = self._observe(view, now, site_now)

@@ -195,6 +195,10 @@ def _top_speed(step: SkillStep, situation: Situation) -> Limited:
     return no_faster_than(step, situation.parts.max_speed), 'it is at its top speed'
 
 
+def _load_speed(step: SkillStep, situation: Situation) -> Limited:
+    return no_faster_than(step, situation.parts.loads.speed.limit), 'its load has a speed limit'
+
+
 def _areas(step: SkillStep, situation: Situation) -> Limited:
     return situation.parts.rules.limit(
         step, situation.view.pose
@@ -304,6 +308,7 @@ OF_THE_SITE = (
     Limit('hands', _hands, IN_PLACE),
     Limit('lane speed', _lane_speed, IN_PLACE),
     Limit('top speed', _top_speed),
+    Limit('load speed', _load_speed),
     Limit('areas', _areas, IN_PLACE),
     Limit('floor', _floor, IN_PLACE),
     Limit('end', _end),

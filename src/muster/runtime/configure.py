@@ -98,6 +98,7 @@ def coordinator_config(
         tools=team.tools,
         stations={name: one.config() for name, one in team.stations.items()},
         containers=team.containers,
+        load_kinds={name: one.config() for name, one in team.load_kinds.items()},
         help=HelpRules(**team.help.model_dump()),
         recovery=DEFAULT_TABLE.changed(team.progress),
         radio=RadioConfig(

@@ -28,6 +28,7 @@ from muster.core.allocation.outline import Outlines
 from muster.core.allocation.problem import Ints, Problem, make_problem
 from muster.core.allocation.search import Plan, plan_of
 from muster.core.allocation.tables import NEVER, Tables, tables
+from muster.core.load_kinds import LoadKinds
 from muster.core.services.learning.types.corrections import STATED, Corrections
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.sizes import FITS_ANY_SITE_M
@@ -60,6 +61,7 @@ class TeamProfile:
     """Gives what the team has learned by now."""
     radius_m: float = 0.25
     """Of robots that state no size."""
+    load_kinds: LoadKinds = field(default_factory=dict)
 
     @property
     def has_restrictions(self) -> bool:
@@ -98,6 +100,7 @@ class TeamProfile:
             self.can_wait_at,
             self.learned,
             self.motion.idle_w,
+            self.load_kinds,
         )
 
 
@@ -404,6 +407,9 @@ def _of_tasks(
     """Held in part by robots that the problem does not have: the rest is bound to nothing here."""
     anywhere = robots[0].outlook.pose if robots else Pose2D(0.0, 0.0)
     outlines = team.outlines.of_all({task_id: works[task_id].spec for task_id, _ in slots})
+    if team.load_kinds:
+        motions = [team.motion_of(model.robot) for model in robots]
+        outlines = {task_id: one.walked_by(motions) for task_id, one in outlines.items()}
     ends: dict[tuple[Pose2D | None, Pose2D | None], tuple[int, int]] = {}
     """The numbers of the places of entry and exit, which many tasks share."""
     for task_id, role in slots:

@@ -9,13 +9,16 @@ change from one moment to the next is worked out once, for all tasks that are al
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+import itertools
+import math
+from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
 import scipy
 
-from muster.core.allocation.config import SkillProfile
+from muster.core.allocation.config import MotionProfile, SkillProfile
 from muster.core.allocation.mission_profile import kinds_of, missing_skill, skill_of
+from muster.core.load_kinds import TOP_OVER_MEAN, LoadKinds, leg_speeds
 from muster.core.services.learning.types.corrections import STATED, Corrections
 from muster.core.services.learning.types.records import load_of
 from muster.core.site.roadmap import Roadmap
@@ -40,6 +43,29 @@ class Outline(NamedTuple):
     """Whoever comes too early can wait at the entry."""
     is_known: bool = True
     """The files have its skill and its stops. If not, the numbers above leave those out."""
+    loaded: tuple[tuple[float, float], ...] = ()
+    """[m] and mean speed [m/s] of each leg on which a load limits the speed."""
+
+    def extra_m(self, speed: float) -> float:
+        """[m] that a robot of a stated speed could walk in the time that its loads cost it."""
+        return sum(metres * max(0.0, speed / limit - 1.0) for metres, limit in self.loaded)
+
+    def walked_by(self, motions: Sequence[MotionProfile]) -> Outline:
+        """With the time and energy that loads cost. A plan has one length and one duration of work
+        for a task, so these are exact for the slowest and the fastest robot, and else ample."""
+        if not (self.loaded and motions):
+            return self
+        slow, fast = min(x.speed for x in motions), max(x.speed for x in motions)
+        metres, seconds = self.extra_m(slow), 0.0
+        if fast > slow:
+            seconds = (self.extra_m(fast) - metres) / (fast - slow)
+            metres -= seconds * slow
+        watts = max(0.0, *(x.walking_w - x.idle_w for x in motions))
+        return self._replace(
+            inner_m=max(0.0, self.inner_m + metres),
+            work_s=self.work_s + seconds,
+            work_j=self.work_j + seconds * watts,
+        )
 
 
 class Outlines:
@@ -51,6 +77,7 @@ class Outlines:
     can_wait_at : whether a robot may stand somewhere until it is time.
     learned : gives what the team has learned by now.
     idle_w : [W] that a robot of the team draws when it stands.
+    load_kinds : the team's speed limits for loads.
     """
 
     def __init__(
@@ -61,7 +88,9 @@ class Outlines:
         can_wait_at: Callable[[Pose2D], bool],
         learned: Callable[[], Corrections] = lambda: STATED,
         idle_w: float = 0.0,
+        load_kinds: LoadKinds | None = None,
     ) -> None:
+        self._load_kinds = load_kinds or {}
         self._learned = learned
         self._corrections = STATED
         self._idle_w = idle_w
@@ -81,9 +110,10 @@ class Outlines:
         work = (spec.steps, spec.first_step, kinds_of(spec)) if spec.steps else spec.kind
         load = 0.0 if learned is STATED else load_of(spec)
         key = (work, spec.stops, spec.duration_s, spec.duration_spread_s, spec.energy_j, load)
-        known = self._known.get(key)
+        limits = leg_speeds(self._load_kinds, spec) if self._load_kinds else ()
+        known = self._known.get((key, limits))
         if known is None:
-            known = self._known[key] = self._work_out(spec)
+            known = self._known[key, limits] = self._work_out(spec, limits)
         return known
 
     def of_all(self, specs: Mapping[TaskId, TaskSpec]) -> dict[TaskId, Outline]:
@@ -103,7 +133,7 @@ class Outlines:
             self._version, self._corrections = version, learned
             self._known, self._newest = {}, {}
 
-    def _work_out(self, spec: TaskSpec) -> Outline:
+    def _work_out(self, spec: TaskSpec, limits: Sequence[float]) -> Outline:
         poses = [pose for pose in map(self._roadmap.pose_of, spec.stops) if pose is not None]
         learned = self._corrections
         work_s, power_w = planned_work(spec, self._skills, self._spread, learned, self._idle_w)
@@ -118,7 +148,17 @@ class Outlines:
             work_s * power_w + spec.energy_j,
             bool(poses) and self._can_wait_at(poses[0]),
             not unknown_in(spec, self._skills, self._roadmap),
+            tuple(
+                (self._walked_m(start, goal), limit / TOP_OVER_MEAN)
+                for start, goal, limit in zip(poses, poses[1:], limits, strict=False)
+                if limit < math.inf
+            ),
         )
+
+    def _walked_m(self, start: Pose2D, goal: Pose2D) -> float:
+        """Unlike a distance on the roadmap, this has nothing for lifts and slow lanes."""
+        route = [start, *self._roadmap.route(start, goal)]
+        return sum(math.hypot(b.x - a.x, b.y - a.y) for a, b in itertools.pairwise(route))
 
 
 def planned_work(

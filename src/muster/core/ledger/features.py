@@ -115,6 +115,8 @@ class Feature(enum.IntFlag):
     """The request `OrderTasks`, and `RobotOrders.sequence`."""
     ROUNDS = enum.auto()
     """`TaskSpec.any_order`, the command `OrderRound`, and `Schedule.after_success_s`."""
+    LOAD_KINDS = enum.auto()
+    """`TaskSpec.load_kind`."""
 
 
 _ALL = sum(Feature)

@@ -305,6 +305,7 @@ def _clean_up(state: LedgerState, task: Task) -> Change | None:
         robot=task.progress.robot,
         priority=CLEANUP_PRIORITY,
         requester=mission.requester,
+        load_kind=mission.load_kind,
         labels={**mission.labels, CLEANUP_OF: task.id},
     )
     cleanup = state.make_task(f'cleanup:{task.id}', spec, task.ended_at)

@@ -23,7 +23,7 @@ def _features_of(request: types.SetSchedule | types.SaveJob | types.Submit | typ
 
 
 def _needs(spec: types.TaskSpec) -> int:
-    needed = Feature.ROUNDS * spec.any_order
+    needed = Feature.ROUNDS * spec.any_order | Feature.LOAD_KINDS * bool(spec.load_kind)
     for step in (*spec.steps, *spec.on_cancel, *spec.on_failure):
         needed |= Feature.REACH * step.may_stay | (_needs(step.task) if step.task else 0)
     return needed

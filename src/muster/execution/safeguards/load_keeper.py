@@ -33,6 +33,7 @@ from muster.core.site.zones import Zones
 from muster.core.types import Cargo, Outcome, Pose2D, TaskId, separation
 from muster.execution.authority import Authority
 from muster.execution.execution import Execution
+from muster.execution.safeguards.load_speed import LoadSpeed
 from muster.execution.safeguards.load_spots import LoadSpots
 from muster.execution.safeguards.load_tracker import LoadTracker
 from muster.execution.safeguards.station_guard import StationGuard
@@ -60,6 +61,7 @@ class LoadKeeper:
         self.tracker = LoadTracker(world)
         self._authority = authority or Authority()
         self.stations = StationGuard(self._authority, self.tracker)
+        self.speed = LoadSpeed(SENSES_S)
         self.is_frozen = False
         """An emergency stop keeps the hands as they are."""
         self._inherits_at: float | None = None
@@ -99,6 +101,14 @@ class LoadKeeper:
     def is_opening(self, view: BodyView) -> bool:
         """Return whether a load that was given up is about to leave the hands."""
         return view.is_holding and view.now_s < self._opens_until
+
+    def limit_speed(self, view: BodyView) -> BodyView:
+        """Return the view with the top speed that its loads allow."""
+        rules = self._authority.hands
+        may_inherit = bool(rules.inherited) and self._inherits_at != math.inf
+        self.speed.update(view, rules, self.tracker.in_hands, may_inherit)
+        limit = self.speed.limit
+        return replace(view, top_speed=limit) if limit < view.top_speed else view
 
     def _inherit(self, view: BodyView) -> bool:
         """Take over the loads of an earlier process. Return whether they are to be set down."""

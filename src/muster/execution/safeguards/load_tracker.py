@@ -112,6 +112,10 @@ class LoadTracker:
         return any(one.lies_at is None for one in self._loads.values())
 
     @property
+    def in_hands(self) -> list[str]:
+        return [name for name, one in self._loads.items() if one.lies_at is None]
+
+    @property
     def holds_named_load(self) -> bool:
         return any(self.is_in_hands(x) and not x.startswith(UNNAMED) for x in self._loads)
 

@@ -23,6 +23,7 @@ from muster.core.allocation.config import AUCTION
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import USUAL_TOP_SPEED, PeopleConfig
 from muster.core.hierarchy.base.plan import MOST_UNITS, voters_above
+from muster.core.load_kinds import TOP_OVER_MEAN
 from muster.core.membership.config import Voters
 from muster.core.progress.recovery import (
     DEFAULT_TABLE,
@@ -36,6 +37,7 @@ from muster.core.squads.forming import form_squads
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
 from muster.runtime.files.call_entry import CallEntry
+from muster.runtime.files.jobs.load_kind_entry import LoadKindEntry
 from muster.runtime.files.jobs.station_entry import StationEntry, station_mistakes
 from muster.runtime.files.jobs.task_settings import Amounts
 from muster.runtime.files.lane_delays import lane_delays
@@ -146,8 +148,6 @@ class BodyBounds(Strict):
 
 SHIPPED_MODELS = ('unitree_g1', 'booster_t1')
 """They state no size and no battery, so a robot's own process does not read their files."""
-TOP_OVER_MEAN = 0.6 / 0.55
-"""The top speed of a walk, divided by its mean speed with turns and stops."""
 G1_NOT_WALKING = {
     0: 'zero torque',
     1: 'damping',
@@ -645,6 +645,8 @@ class Team(Strict):
     containers: tuple[str, ...] = ()
     """The loads that are [containers](docs/reference/loads.md#containers-and-new-parts), by name
     or as in `box_*`. Those that an order has named with `into` need not be listed."""
+    load_kinds: dict[str, LoadKindEntry] = Field(default_factory=dict, max_length=100)
+    """[Speed limits for loads](docs/reference/loads.md#speed-limits), by kind."""
     equipment: str = ''
     """[Equipment file](docs/reference/equipment.md), relative to the team file."""
     costs: tuple[str, ...] = ()

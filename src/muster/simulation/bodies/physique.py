@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from muster.core.load_kinds import TOP_OVER_MEAN
 from muster.execution.skills import TOP_SPEED
-from muster.runtime.files.team_file import TOP_OVER_MEAN
 
 
 @dataclass(frozen=True)

@@ -19,6 +19,7 @@ from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.people import PeopleConfig
 from muster.core.ledger.features import SUPPORTED, Feature
+from muster.core.load_kinds import LoadKinds
 from muster.core.membership.config import MembershipConfig
 from muster.core.missions import GO_TO
 from muster.core.model_versions import ModelFile
@@ -196,6 +197,7 @@ class CoordinatorConfig:
     """By the names of their places."""
     containers: tuple[str, ...] = ()
     """Patterns for the names of the loads that are containers."""
+    load_kinds: LoadKinds = field(default_factory=dict)
     work_places: tuple[str, ...] = ()
     """The places of any kind that is not meant for passing, charging or waiting."""
 

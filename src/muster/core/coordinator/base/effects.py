@@ -10,6 +10,7 @@ thread while it goes on stepping.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable
 from typing import Any, TypeAlias
 
@@ -24,6 +25,7 @@ from muster.core.allocation.search import Plan
 from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.history import Archive
+from muster.core.load_kinds import LoadKind
 from muster.core.remedies import Remedy
 from muster.core.services.vehicles.types.messages import VehicleCommand
 from muster.core.site.rules import RouteConditions
@@ -147,6 +149,13 @@ class RuleHands(msgspec.Struct, frozen=True):
     """[m] from each station that its machine reaches. A body enters that only on held floor."""
     containers: tuple[str, ...] = ()
     """Patterns for the names of the loads that are containers."""
+    load_kinds: dict[str, LoadKind] = {}
+    load_kind: str = ''
+    """That of the running task."""
+    packed_speeds: dict[str, float] = {}
+    """[m/s] allowed with containers, because of what is in them."""
+    aboard_speed: float = math.inf
+    """[m/s] allowed with what a machine has put on the robot, which its hands do not sense."""
 
 
 class SwitchSite(msgspec.Struct, frozen=True):

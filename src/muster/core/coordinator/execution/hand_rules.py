@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -12,10 +13,18 @@ from msgspec.structs import replace
 from muster.core.coordinator.base.effects import RuleHands
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.ledger.features import BASELINE
-from muster.core.ledger.loads.table import Location
-from muster.core.loads import CARRY, LIES_AT_M, PICK, UNNAMED
+from muster.core.ledger.loads.table import LoadRow, Location
+from muster.core.ledger.state import LedgerState
+from muster.core.load_kinds import LoadKinds, speed_with, speeds_after_steps
+from muster.core.loads import CARRY, LIES_AT_M, PICK, TO_ROBOT, UNNAMED, named_load
 from muster.core.stations import members_of, steps_of
-from muster.core.types import Cargo, TaskId, TaskState, separation
+from muster.core.types import Cargo, TaskId, TaskSpec, TaskState, separation
+
+
+def speed_of_row(kinds: LoadKinds, ledger: LedgerState, row: LoadRow) -> float:
+    """[m/s] allowed with a load of the table, by its name and the task that has last moved it."""
+    task = ledger.tasks.get(row.task_id)
+    return speed_with(kinds, [row.name], task.spec.load_kind if task else '')
 
 
 class HandRules:
@@ -35,7 +44,8 @@ class HandRules:
         current = running.spec.steps[step - 1] if running is not None and step else None
         # A command admits no hands: its mission may end while the machine still runs.
         station = current.station if current is not None and not current.command else ''
-        basis = state.replica.applied_index, station, state.has_lease, state.report.is_fit
+        work = running and running.spec, step
+        basis = state.replica.applied_index, work, state.has_lease, state.report.is_fit
         if basis == self._basis or not ledger.all_have(BASELINE):
             return
         self._basis = basis
@@ -54,9 +64,32 @@ class HandRules:
             reaches={k: x.reach.metres for k, x in config.stations.items() if x.reach},
             containers=config.containers,
         )
+        if config.load_kinds:
+            rules = self._with_speeds(rules, step)
         if rules != self._told:
             self._told = rules
             state.outbox.rule_hands(rules)
+
+    def _with_speeds(self, rules: RuleHands, step: int) -> RuleHands:
+        state, ledger = self._state, self._state.replica.ledger
+        kinds, table = state.config.load_kinds, ledger.loads
+        spec = state.running.spec if state.running is not None else TaskSpec(kind='')
+        rows = table.held_by(Location.ROBOT, state.config.me)
+        boxes = {*(x.name for x in rows), *(named_load(x.parameters) for x in steps_of(spec))}
+        aboard = [speed_of_row(kinds, ledger, row) for row in rows if row.report.at is None]
+        if step > 1 and any(one.transfer == TO_ROBOT for one in spec.steps):
+            aboard.append([*speeds_after_steps(kinds, spec)][step - 2][1])
+        return replace(
+            rules,
+            load_kinds=dict(kinds),
+            load_kind=spec.load_kind,
+            packed_speeds={
+                box: min(speed_of_row(kinds, ledger, row) for row in contents)
+                for box in sorted(boxes)
+                if (contents := table.contents_of(box))
+            },
+            aboard_speed=min(aboard, default=math.inf),
+        )
 
     def _in_hands(self) -> tuple[tuple[TaskId, Cargo], ...]:
         """A task that is done has meant the robot to keep its load. One that a machine has put on

@@ -57,6 +57,8 @@ def file_digests(config: CoordinatorConfig) -> dict[str, int]:
         reach = msgspec.UNSET if station.reach == Reach() else station.reach
         stated = msgspec.structs.replace(station, reach=reach)
         entries[f'station {name!r}'] = zlib.crc32(msgspec.msgpack.encode(stated))
+    for name, load_kind in config.load_kinds.items():
+        entries[f'load kind {name!r}'] = zlib.crc32(msgspec.msgpack.encode(load_kind))
     return dict(sorted((entries | FILE_ENTRIES).items()))
 
 

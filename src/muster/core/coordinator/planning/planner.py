@@ -45,6 +45,7 @@ from muster.core.floor.messages import FloorRequest
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.task import Task
+from muster.core.load_kinds import leg_speeds
 from muster.core.missions import CHARGE
 from muster.core.progress.obstructions import refusal_for
 from muster.core.queues import rank
@@ -104,6 +105,7 @@ class Planner:
             can_wait_at=config.can_wait_at,
             learned=self._learned if config.learning else lambda: STATED,
             radius_m=body_of(config).radius_m,
+            load_kinds=config.load_kinds,
         )
         self.team_alone = dataclasses.replace(self.team, can_wait_at=lambda pose: False)
         """Where nobody leads: then no robot goes anywhere before it is time."""
@@ -148,6 +150,12 @@ class Planner:
         if left and seconds and len(spec.stops) == 1 and not spec.steps:
             # Progress is no share of time: a skill may count its walk as most of a long task.
             left = max(left, min(1.0, (spec.duration_s - running.worked_s) / seconds))
+        if left and seconds and team.load_kinds and (loaded := team.outlines.of(spec).loaded):
+            # Nor does it show that the last leg is the slowest.
+            metres, speed = loaded[-1]
+            if leg_speeds(team.load_kinds, spec)[-1] < math.inf:
+                slow_s = min(metres, team.roadmap.distance(report.pose, end)) / speed
+                left = max(left, min(1.0, slow_s / seconds))
         battery = max(0.0, report.battery - joules * left / self._motion.battery_j)
         seconds *= left
         if (floor := self.floor) is not None and floor.people and floor.path:
@@ -396,6 +404,8 @@ class Planner:
             if poses:
                 first = roadmap.distance(start, poses[0])
                 way = learned.leg_m(first, start, poses[0]) + outline.inner_m
+        if self.team.load_kinds:
+            way += self.team.outlines.of(spec).extra_m(self._motion.speed)
         if math.isinf(way):
             way = 0.0
         speed = max(motion.speed * report.speed_factor, 1e-3)

@@ -55,6 +55,8 @@ class UnknownWork:
         config = self._config
         if missing := unknown_in(spec, config.skills, config.roadmap):
             return missing
+        if spec.load_kind and spec.load_kind not in config.load_kinds:
+            return f'load kind {spec.load_kind!r}'
         try:
             tools = tools_for(spec, config.skills) if config.tools else ()
         except msgspec.MsgspecError:

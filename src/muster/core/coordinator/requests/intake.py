@@ -135,6 +135,9 @@ def _objections(
     now: float,
 ) -> Iterator[str]:
     yield from label_flaws(spec)
+    if spec.load_kind and spec.load_kind not in config.load_kinds:
+        known = ', '.join(sorted(config.load_kinds)) or 'none'
+        yield f"load_kind: the team file's `load_kinds` has no {spec.load_kind!r}; known: {known}"
     if config.stations or spec.steps:
         yield from station_flaws(with_default_transfers(spec), config.stations)
     if spec.any_order:

@@ -268,12 +268,13 @@ class TeamPlan:
         self, robots: Sequence[_Robot], tasks: Sequence[Task], routes: Sequence[range]
     ) -> Problem:
         team, auction = self.team, self.team.auction
-        outlines = [team.outlines.of(task.spec) for task in tasks]
+        stated = [team.motion.of(one.profile.motion) for one in robots]
+        outlines = [team.outlines.of(task.spec).walked_by(stated) for task in tasks]
         poses = [one.schedule.free_at for one in robots]
         poses += [pose for one in outlines for pose in (one.entry, one.exit) if pose is not None]
         places = {pose: number for number, pose in enumerate(dict.fromkeys(poses))}
         numbers = [places[pose] for pose in poses]
-        motions = [team.motion.of(one.profile.motion).at(one.schedule.pace) for one in robots]
+        motions = [x.at(one.schedule.pace) for x, one in zip(stated, robots, strict=True)]
         metres = team.roadmap.matrix(list(places))
         if (learned := team.learned()) is not STATED:
             metres = learned.matrix(metres, list(places))

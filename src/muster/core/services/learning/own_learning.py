@@ -18,8 +18,11 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.base.sites import is_behind
+from muster.core.coordinator.execution.hand_rules import speed_of_row
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.loads.table import Location
+from muster.core.load_kinds import leg_speeds
 from muster.core.services.learning.averaging import sampled
 from muster.core.services.learning.learner import Learner
 from muster.core.services.learning.rounds import ROUND_S
@@ -29,7 +32,7 @@ from muster.core.services.learning.types import model
 from muster.core.services.learning.types.corrections import Corrections
 from muster.core.services.learning.types.model import Update, key, parts, stated_as
 from muster.core.services.learning.types.records import LOAD_KG, Job, Memory, Record, load_of
-from muster.core.types import TEAM, Instant, Outcome, Pace, Pose2D, RobotId, RobotReport
+from muster.core.types import TEAM, Instant, Outcome, Pace, Pose2D, RobotId, RobotReport, TaskSpec
 from muster.core.waits import Wait, WaitKind
 
 REPEATS = 3
@@ -167,14 +170,22 @@ class OwnLearning:
         return dataclasses.replace(job, legs_s=tuple(share * one for one in job.legs_s))
 
     def _is_held(self, measurement: _Measurement) -> bool:
-        """Whether the attempt waits for people, or for a change of the site."""
+        """Whether the attempt waits for people or for a change of the site, or a load slows it."""
         duty, config = self._ledger.duty, self._config
         asked, running = duty.help_for(config.me), measurement.running
         return (
             config.me in duty.paused
             or is_behind(config, self._ledger)
             or (asked is not None and asked.task_id == running.task_id)
+            or (bool(config.load_kinds) and self._has_slow_load(running.spec))
         )
+
+    def _has_slow_load(self, spec: TaskSpec) -> bool:
+        kinds, table = self._config.load_kinds, self._ledger.loads
+        held = table.held_by(Location.ROBOT, self._config.me)
+        rows = (*held, *(one for box in held for one in table.contents_of(box.name)))
+        speeds = (speed_of_row(kinds, self._ledger, row) for row in rows)
+        return bool(leg_speeds(kinds, spec)) or any(map(math.isfinite, speeds))
 
     def _refresh(self) -> None:
         self.pace = self._learner.pace(self._deviations)
