@@ -117,6 +117,19 @@ def test_a_job_that_a_colleague_changes_is_started_as_it_is_shown(page, stage):
     assert send(page, stage, 'Ask the team').spec.stops == shown.stops
 
 
+def test_a_task_is_given_a_kind_of_load(page, stage):
+    show = Show(stage, open_tasks=0)
+    show.team.put(Task(id='task_0001', request_id='r', spec=TaskSpec(kind='inspect')))
+    show.team._live = lambda name, seconds: None
+    show.go_on()
+    page.locator('#task-row-task_0001').click()
+    press(page, 'Edit')
+    page.get_by_text('More settings').click()
+    page.get_by_label('Load kind').fill('glass')
+    page.get_by_label('Stop 1').fill('station_2')
+    assert send(page, stage).spec.load_kind == 'glass'
+
+
 def test_an_amendment_offers_every_setting_and_sends_those_that_changed(page, stage):
     show = Show(stage, open_tasks=0)
     show.team.put(Task(id='task_0001', request_id='r', spec=TaskSpec(kind='inspect')))

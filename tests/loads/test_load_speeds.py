@@ -33,8 +33,8 @@ def top_speeds(team, is_over, load, each=lambda: None):
     """Return the highest true speeds of any robot with the load and without it."""
     fastest, robots = {True: 0.0, False: 0.0}, team.simulation.robots
     for _ in range(1500):
-        before, was_held = {x: team.pose(x) for x in robots}, team.locate_load(load).carrier
         each()
+        before, was_held = {x: team.pose(x) for x in robots}, team.locate_load(load).carrier
         began = team.now
         team.run(0.2)
         speed = max(separation(team.pose(x), at) for x, at in before.items()) / (team.now - began)
@@ -69,10 +69,9 @@ def test_a_load_is_carried_slowly_and_ends_as_announced(tmp_path, load, fields, 
         team.run_until(lambda: task.id in team.client.expected_ends())
         announced = team.client.expected_ends()[task.id]
         loaded, empty = top_speeds(team, is_over(team, task.id), load)
-        print('MEASURED', loaded, empty, announced - began, done(team, task).ended_at - began)
         assert loaded == pytest.approx(limit, rel=0.03)
         assert empty > 0.5
-        assert announced - began == pytest.approx(done(team, task).ended_at - began, rel=0.15)
+        assert announced - began == pytest.approx(done(team, task).ended_at - began, rel=0.1)
 
 
 def test_a_load_that_no_task_names_is_known_by_its_name_in_any_squad(tmp_path):
@@ -84,7 +83,9 @@ def test_a_load_that_no_task_names_is_known_by_its_name_in_any_squad(tmp_path):
 
 @pytest.mark.parametrize('event', ['cancel', 'restart', 'drive'])
 def test_the_limit_outlasts_its_task(tmp_path, event):
-    with plant(tmp_path, {'tote': 'conveyor'}) as team:
+    """No load may be left in the aisle, so the robot walks on with it."""
+    aisle = {'zones': {'aisle': {'lanes': [['s0', 's1']]}}}
+    with plant(tmp_path, {'tote': 'conveyor'}, world=aisle) as team:
         task = team.client.submit('carry_parcel', WAY, load_kind='glass')
         carried_past(team, 'tote', 1.5)
         ticket, until = [''], team.now + 20
@@ -97,6 +98,7 @@ def test_the_limit_outlasts_its_task(tmp_path, event):
             team.switch_on('r0')
         elif event == 'cancel':
             team.client.cancel(task.id)
+            team.run(1)
         else:
             team.client.perform('take_control', robot='r0')
             team.run(1)
