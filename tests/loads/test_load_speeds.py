@@ -19,6 +19,8 @@ from muster.testing import VirtualTeam
 LIMIT = 0.25
 KINDS = {'glass': {'max_speed': LIMIT, 'loads': ['glass_*']}, 'liquid': {'max_speed': 0.4}}
 WAY = ['conveyor', 'rack']
+AISLE = {'zones': {'aisle': {'lanes': [['s0', 's1']]}}}
+"""No load may be left there, so a robot keeps it in its hands."""
 
 
 def plant(folder, loads, fields=(), **more):
@@ -29,11 +31,10 @@ def plant(folder, loads, fields=(), **more):
     return VirtualTeam(file, loads=loads, handling={'sight_m': 3})
 
 
-def top_speeds(team, is_over, load, each=lambda: None):
+def top_speeds(team, is_over, load):
     """Return the highest true speeds of any robot with the load and without it."""
     fastest, robots = {True: 0.0, False: 0.0}, team.simulation.robots
     for _ in range(1500):
-        each()
         before, was_held = {x: team.pose(x) for x in robots}, team.locate_load(load).carrier
         began = team.now
         team.run(0.2)
@@ -81,31 +82,35 @@ def test_a_load_that_no_task_names_is_known_by_its_name_in_any_squad(tmp_path):
         assert loaded == pytest.approx(LIMIT, rel=0.03)
 
 
-@pytest.mark.parametrize('event', ['cancel', 'restart', 'drive'])
-def test_the_limit_outlasts_its_task(tmp_path, event):
-    """No load may be left in the aisle, so the robot walks on with it."""
-    aisle = {'zones': {'aisle': {'lanes': [['s0', 's1']]}}}
-    with plant(tmp_path, {'tote': 'conveyor'}, world=aisle) as team:
+@pytest.mark.parametrize('restarts', [False, True])
+def test_the_limit_outlasts_a_cancellation_and_a_restart(tmp_path, restarts):
+    with plant(tmp_path, {'tote': 'conveyor'}, world=AISLE) as team:
         task = team.client.submit('carry_parcel', WAY, load_kind='glass')
         carried_past(team, 'tote', 1.5)
-        ticket, until = [''], team.now + 20
-
-        def drive():
-            ticket[0] = team.client.drive('r0', 0.6, 0.0, 0.0, ticket=ticket[0]).ticket
-
-        if event == 'restart':
+        team.client.cancel(task.id)
+        if restarts:
             team.switch_off('r0')
             team.switch_on('r0')
-        elif event == 'cancel':
-            team.client.cancel(task.id)
-            team.run(1)
-        else:
-            team.client.perform('take_control', robot='r0')
-            team.run(1)
-            until = team.now + 3
-        each = drive if event == 'drive' else lambda: None
-        loaded, _ = top_speeds(team, lambda: team.now > until, 'tote', each)
+        team.run(1)
+        loaded, _ = top_speeds(team, lambda: not team.locate_load('tote').carrier, 'tote')
         assert loaded == pytest.approx(LIMIT, rel=0.03)
+
+
+def test_a_person_drives_no_faster(tmp_path):
+    kinds = {'load_kinds': {'glass': {'max_speed': 0.15}}}
+    with plant(tmp_path, {'tote': 'conveyor'}, kinds, world=AISLE) as team:
+        team.client.submit('carry_parcel', WAY, load_kind='glass')
+        carried_past(team, 'tote', 1.0)
+        team.client.perform('take_control', robot='r0')
+        team.run(1)
+        ticket, track = '', []
+        for _ in range(60):
+            ticket = team.client.drive('r0', 0.6, 0.0, 0.0, ticket=ticket).ticket
+            team.run(0.05)
+            track.append((team.now, team.pose('r0')))
+        (began, start), (ended, end) = track[20], track[-1]
+        assert team.locate_load('tote').carrier
+        assert separation(start, end) / (ended - began) == pytest.approx(0.15, rel=0.05)
 
 
 @pytest.mark.parametrize('restarts', [False, True])

@@ -51,8 +51,6 @@ class Team(Protocol):
     ledger: Ledger
     now: float
     """[s] team time."""
-    holder_of: Callable[[TaskId], RobotId]
-    """Gives the robot that has a task before it, if the leader of a squad has reported that."""
 
     @property
     def roadmap(self) -> Roadmap: ...
@@ -65,6 +63,10 @@ class Team(Protocol):
 
     @property
     def docks(self) -> Collection[str]: ...
+
+    @property
+    def holder_of(self) -> Callable[[TaskId], RobotId]:
+        """Gives the robot that has a task before it, if its squad has reported that."""
 
     def check_work(self, request: Submit | Amend | SetSchedule | SaveJob) -> str:
         """Return why no squad can do the work, or nothing if one can."""
