@@ -28,7 +28,7 @@ def plant(folder, loads, fields=(), **more):
     file.write_text(
         json.dumps(json.loads(file.read_text()) | {'load_kinds': KINDS, **dict(fields)})
     )
-    return VirtualTeam(file, loads=loads, handling={'sight_m': 3})
+    return VirtualTeam(file, loads=loads, handling={'sight_m': 3}, start=1.8e9)
 
 
 def top_speeds(team, is_over, load):
@@ -100,7 +100,7 @@ def test_a_person_drives_no_faster(tmp_path):
     kinds = {'load_kinds': {'glass': {'max_speed': 0.15}}}
     with plant(tmp_path, {'tote': 'conveyor'}, kinds, world=AISLE) as team:
         team.client.submit('carry_parcel', WAY, load_kind='glass')
-        carried_past(team, 'tote', 1.0)
+        carried_past(team, 'tote', 1.5)
         team.client.perform('take_control', robot='r0')
         team.run(1)
         ticket, track = '', []
