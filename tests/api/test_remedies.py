@@ -13,8 +13,8 @@ from muster.client.active_alerts import ActiveAlerts
 from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
+from muster.core.remedy_lists import AlertRemedies, RemedyList
 from muster.invariants.record import ALERT_RAISED, Record
-from muster.ros.base.remedy_lists import AlertRemedies, RemedyList
 from muster.runtime.access.operators import Right
 from muster.runtime.brake import STOPPED
 from muster.testing import VirtualTeam

@@ -18,9 +18,9 @@ from msgspec.structs import replace
 
 from muster.core.alerts import OpenAlert
 from muster.core.remedies import Remedy
+from muster.core.remedy_lists import RemedyList
 from muster.core.types import RobotId
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
-from muster.ros.base.remedy_lists import RemedyList
 
 SILENT_S = 10.0
 """[s] after which a robot's alerts end with it. A congested robot reports every 2 s."""

@@ -32,12 +32,12 @@ from muster.client.ros.told_tasks import ToldTasks
 from muster.client.ros.two_teams import TwoTeams
 from muster.client.squads import squads_in
 from muster.client.team_state import TeamState
+from muster.core.remedy_lists import RemedyList
 from muster.core.types import UNREADABLE, GroupId, Response, RobotId
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import response_from_msg, time_to_msg, warning_to_msg
 from muster.ros.base.operator_messages import refusal_from_msg
-from muster.ros.base.remedy_lists import RemedyList
 from muster.ros.base.state_topics import ToldControls, ToldSchedules, subscribe
 from muster.ros.base.steady_timer import steady_timer
 

@@ -24,10 +24,10 @@ from std_msgs.msg import String
 from muster.core.alerts import OF_THE_LEADER, renewed
 from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
+from muster.core.remedy_lists import AlertRemedies, RemedyList
 from muster.core.types import RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import report_to_msg, time_to_msg, warning_to_msg
-from muster.ros.base.remedy_lists import AlertRemedies, RemedyList
 
 
 class EventLog:

@@ -17,9 +17,9 @@ from muster.core.coordinator.base.views import Board, RobotView
 from muster.core.coordinator.floor_service import OF_THE_FLOOR
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.hierarchy.host import Host
+from muster.core.remedy_lists import AlertRemedies, RemedyList
 from muster.core.types import GroupId, RobotId
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
-from muster.ros.base.remedy_lists import AlertRemedies, RemedyList
 from muster.simulation.given_team import GivenTeamRun
 
 
