@@ -74,7 +74,8 @@ export function eventsView(team, choose) {
     const numbers = [];
     /** The events of each opened line. @type {Map<string, string[]>} */
     const parts = new Map([...opened].map((number) => [number, []]));
-    for (const [number, event] of Object.entries(team.now.events)) {
+    for (const number of Object.keys(team.now.events)) {
+      const event = team.now.events[number];
       const level = LEVELS[event.severity];
       const isPart = event.part_of !== undefined && event.part_of in team.now.events;
       if (!isPart && level >= 2) counts.WARNING++;
@@ -88,7 +89,8 @@ export function eventsView(team, choose) {
       if (fits(words, text)) numbers.push(number);
     }
     search.count(counts);
-    const listed = numbers.reverse().flatMap((number) => [number, ...(parts.get(number) ?? [])]);
+    numbers.reverse();
+    const listed = parts.size ? numbers.flatMap((number) => [number, ...(parts.get(number) ?? [])]) : numbers;
     rows.list(listed, 'Nothing has happened yet.', true);
   }
 
