@@ -1220,6 +1220,15 @@ class IdleOrder(_Sparse, frozen=True):
 _NO_ORDERS = RobotOrders()
 
 
+class HiddenLoads(_Sparse, frozen=True):
+    """The speed limits [m/s] that follow from loads which hands do not sense."""
+
+    packed: dict[str, float] = {}
+    """By container, for its contents."""
+    aboard: dict[RobotId, float] = {}
+    """By robot, for what a machine has put on it."""
+
+
 class Duty(_Sparse, frozen=True):
     """Who works at present, by order of operators; it holds until they say otherwise."""
 
@@ -1254,6 +1263,7 @@ class Duty(_Sparse, frozen=True):
     occupied: tuple[str, ...] = ()
     """Stations whose commands wait until a robot has left."""
     robot_orders: dict[RobotId, RobotOrders] = {}
+    hidden_loads: HiddenLoads | None = None
 
     def orders_of(self, robot: RobotId) -> RobotOrders:
         """What operators have asked of one robot."""

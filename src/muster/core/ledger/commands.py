@@ -31,6 +31,7 @@ from muster.core.types import (
     GroupId,
     HelpAction,
     HelpRequest,
+    HiddenLoads,
     IdleOrder,
     LearningAction,
     Outcome,
@@ -815,6 +816,12 @@ class SetIdleOrders(msgspec.Struct, frozen=True, tag='idle_orders'):
     orders: dict[RobotId, IdleOrder]
 
 
+class SetHiddenLoads(msgspec.Struct, frozen=True, tag='hidden_loads'):
+    """Record the speed limits of loads that hands do not sense."""
+
+    limits: HiddenLoads
+
+
 class SetStops(msgspec.Struct, frozen=True, tag='stops'):
     """Record the emergency stops that the team's leader knows."""
 
@@ -958,6 +965,7 @@ Command: TypeAlias = (
     | SetRadio
     | NoteDemand
     | SetIdleOrders
+    | SetHiddenLoads
     | NoteStartUp
     | SetStops
     | DissolveUnit

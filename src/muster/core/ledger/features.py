@@ -116,7 +116,7 @@ class Feature(enum.IntFlag):
     ROUNDS = enum.auto()
     """`TaskSpec.any_order`, the command `OrderRound`, and `Schedule.after_success_s`."""
     LOAD_KINDS = enum.auto()
-    """`TaskSpec.load_kind`."""
+    """`TaskSpec.load_kind`, and the command `SetHiddenLoads`."""
 
 
 _ALL = sum(Feature)

@@ -68,11 +68,9 @@ def follow_duty(state: LedgerState, command: FollowDuty) -> Applied:
     if new is None or old is None or new.since != old.since:
         state.restarted, state.crashed_at = {}, {}
     before, state.duty = state.duty, command.duty
-    same = msgspec.structs.replace(
-        state.duty, number=before.number, idle_orders=before.idle_orders, stops=before.stops
-    )
-    is_routine = (before.idle_orders, before.stops) != (state.duty.idle_orders, state.duty.stops)
-    if same == before and is_routine:
+    routine = {name: getattr(before, name) for name in ('idle_orders', 'stops', 'hidden_loads')}
+    same = msgspec.structs.replace(state.duty, number=before.number, **routine)
+    if same == before and any(getattr(state.duty, k) != x for k, x in routine.items()):
         return Applied()  # This happens with most tasks, and is no news for operators.
     carry_renames_over(state)
     return Applied((Change('duty_followed', detail=in_words(command.duty)),))

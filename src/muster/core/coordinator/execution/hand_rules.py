@@ -13,18 +13,11 @@ from msgspec.structs import replace
 from muster.core.coordinator.base.effects import RuleHands
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.ledger.features import BASELINE
-from muster.core.ledger.loads.table import LoadRow, Location
-from muster.core.ledger.state import LedgerState
-from muster.core.load_kinds import LoadKinds, speed_with, speeds_after_steps
-from muster.core.loads import CARRY, LIES_AT_M, PICK, TO_ROBOT, UNNAMED, named_load
+from muster.core.ledger.loads.table import Location
+from muster.core.load_kinds import speeds_after_steps
+from muster.core.loads import CARRY, LIES_AT_M, PICK, TO_ROBOT, UNNAMED
 from muster.core.stations import members_of, steps_of
-from muster.core.types import Cargo, TaskId, TaskSpec, TaskState, separation
-
-
-def speed_of_row(kinds: LoadKinds, ledger: LedgerState, row: LoadRow) -> float:
-    """[m/s] allowed with a load of the table, by its name and the task that has last moved it."""
-    task = ledger.tasks.get(row.task_id)
-    return speed_with(kinds, [row.name], task.spec.load_kind if task else '')
+from muster.core.types import Cargo, HiddenLoads, TaskId, TaskSpec, TaskState, separation
 
 
 class HandRules:
@@ -72,23 +65,17 @@ class HandRules:
 
     def _with_speeds(self, rules: RuleHands, step: int) -> RuleHands:
         state, ledger = self._state, self._state.replica.ledger
-        kinds, table = state.config.load_kinds, ledger.loads
+        kinds, hidden = state.config.load_kinds, ledger.duty.hidden_loads or HiddenLoads()
         spec = state.running.spec if state.running is not None else TaskSpec(kind='')
-        rows = table.held_by(Location.ROBOT, state.config.me)
-        boxes = {*(x.name for x in rows), *(named_load(x.parameters) for x in steps_of(spec))}
-        aboard = [speed_of_row(kinds, ledger, row) for row in rows if row.report.at is None]
+        aboard = [hidden.aboard.get(state.config.me, math.inf)]
         if step > 1 and any(one.transfer == TO_ROBOT for one in spec.steps):
             aboard.append([*speeds_after_steps(kinds, spec)][step - 2][1])
         return replace(
             rules,
             load_kinds=dict(kinds),
             load_kind=spec.load_kind,
-            packed_speeds={
-                box: min(speed_of_row(kinds, ledger, row) for row in contents)
-                for box in sorted(boxes)
-                if (contents := table.contents_of(box))
-            },
-            aboard_speed=min(aboard, default=math.inf),
+            packed_speeds=hidden.packed,
+            aboard_speed=min(aboard),
         )
 
     def _in_hands(self) -> tuple[tuple[TaskId, Cargo], ...]:

@@ -23,6 +23,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.leader.hidden_loads import HiddenLoadWatch
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.leader.round_planner import RoundPlanner
 from muster.core.coordinator.leader.timekeeper import Timekeeper
@@ -44,6 +45,7 @@ from muster.core.ledger.commands import (
     SetIdleOrders,
 )
 from muster.core.ledger.controls import START_UP_S, Restarts, count_restarts
+from muster.core.ledger.features import Feature
 from muster.core.ledger.help_requests import is_help_news
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.model_versions import ModelReport
@@ -109,6 +111,7 @@ class LeaderTerm(abc.ABC):
         )
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s, outbox.warn)
+        self._hidden_loads = HiddenLoadWatch(replica.ledger, config.load_kinds)
         self._rounds = RoundPlanner(replica.ledger)
         self._house_kept_at = -math.inf
         self._planner = Planner(config, replica.ledger)
@@ -195,6 +198,8 @@ class LeaderTerm(abc.ABC):
             self._replica.propose(f'load {load.cargo.name}', load)
         for one in due_occurrences(self._ledger, self._config, now.node):
             self._replica.propose(f'schedule {one.name} {one.after}', one)
+        if (limits := self._hidden_loads.due()) and self._ledger.all_have(Feature.LOAD_KINDS):
+            self._replica.propose('hidden loads', limits)
         for order in self._rounds.due(self._config.roadmap):
             self._replica.propose(f'round {order.task_id}', order)
         for service in self.services:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from muster.core.ledger.cargo import is_news
-from muster.core.ledger.commands import NoteCargo
+from muster.core.ledger.commands import NoteCargo, SetHiddenLoads
 from muster.core.ledger.features import Feature
 from muster.core.ledger.heirs import pass_report_on
 from muster.core.ledger.jobs import stock
@@ -23,7 +23,16 @@ from muster.core.ledger.loads.history import (
 from muster.core.ledger.loads.releases import follow_release, forget_searches, is_late_release
 from muster.core.ledger.loads.table import LoadRow, LoadTable, Location
 from muster.core.ledger.requests import accept, reject, rule
-from muster.core.ledger.section import KEPT, Backup, Correction, Field, Names, Scope, Section
+from muster.core.ledger.section import (
+    KEPT,
+    SHARED,
+    Backup,
+    Correction,
+    Field,
+    Names,
+    Scope,
+    Section,
+)
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.loads import FINDINGS, IN_HANDS, LoadEvent
 from muster.core.site.renames import renamed_cargo
@@ -136,11 +145,20 @@ def _doubt_hands(state: LedgerState, backup: Backup) -> None:
     state.loads.take_moves()  # No station counts them.
 
 
+def _set_hidden_loads(state: LedgerState, command: SetHiddenLoads) -> Applied:
+    state.change_duty(hidden_loads=command.limits)
+    return Applied()
+
+
 SECTION = Section(
     'loads',
     Scope.EACH,
-    fields=(Field('loads', KEPT, LoadTable.stored, LoadTable), Field('containers', KEPT)),
-    rules={NoteCargo: note_cargo},
+    fields=(
+        Field('loads', KEPT, LoadTable.stored, LoadTable),
+        Field('containers', KEPT),
+        Field('duty.hidden_loads', SHARED),
+    ),
+    rules={NoteCargo: note_cargo, SetHiddenLoads: _set_hidden_loads},
     renamed=_rename,
     time_stepped=_keep_order,
     restored=_doubt_hands,

@@ -18,7 +18,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.base.sites import is_behind
-from muster.core.coordinator.execution.hand_rules import speed_of_row
+from muster.core.coordinator.leader.hidden_loads import speed_of_row
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.loads.table import Location
