@@ -7,6 +7,8 @@ import pytest
 from tests.plane import pose
 from tests.small_sites import RING, ZONED, area, street, tower
 
+from muster.core.floor.messages import Stall
+
 from .desk import Desk, strip
 
 MARKED = street(areas={'store': area(2 - 5j, 9 + 5j) | {'kind': 'no_radio'}})
@@ -83,3 +85,19 @@ def test_a_robot_near_a_closed_dead_spot_is_led_away_and_round_it(here):
     desk.wait(0.7)
     desk.wait(0.7)
     assert abs(desk.answer().strip.line[-1] - 4) > 3
+
+
+@pytest.mark.parametrize('is_new_leader', [False, True])
+@pytest.mark.parametrize('has_stood', [False, True])
+def test_silence_is_taken_for_a_dead_spot_only_during_a_walk(has_stood, is_new_leader):
+    desk = Desk()
+    number = desk.ask(0, 4).number
+    desk.report('me', 0, 4, number=number, path=[0, 4])
+    if has_stood:
+        desk.controller.is_loading = True  # It gets no more floor.
+        desk.report('other', 5)
+        desk.report('me', 4, number=number, path=[4, 5], goals=[5], stall=Stall(5))
+    lose(desk, is_new_leader)
+    desk.controller.coverage.radius_m = 3.0
+    desk.wait(1)
+    assert ('me' in desk.controller.coverage.suspected) != has_stood

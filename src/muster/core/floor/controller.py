@@ -349,7 +349,7 @@ class TrafficController:
             return True
         if recorded.retreat_m != walker.retreat_m:
             return True
-        state = recorded, walker.request, walker.number, walker.granted, walker.makes_room
+        state = recorded, walker.request, walker.number, walker.granted, walker.is_at_rest
         if state != walker.matched and self._has_left(walker, recorded):
             return True
         walker.matched = state
@@ -361,8 +361,8 @@ class TrafficController:
         has_moved = walker.is_acknowledged and not walker.is_vehicle and first != held
         if has_moved and origins_at(walker.name, first) != origins_at(walker.name, held):
             return True
-        stands = len(held.centimetres) == 2 and not (walker.goals or walker.makes_room)
-        if stands or held.level != recorded.strips[-1].level:
+        # If the record still showed a walk, the next leader would take silence for a dead spot.
+        if walker.is_at_rest or held.level != recorded.strips[-1].level:
             return recorded.strips != walker.strips or bool(recorded.kept) > bool(walker.kept)
         # Another system may release floor to a vehicle without any grant of ours.
         points, strips = held.line if walker.is_vehicle else held.line[:1], recorded.strips

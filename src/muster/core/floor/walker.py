@@ -37,6 +37,8 @@ class Walker(Holder):
     urgency: Urgency = field(default_factory=Urgency)
     begun: int = 0
     """As in its report."""
+    is_stalled: bool = False
+    """It reports that it makes no progress."""
     overtaken_by: set[tuple[RobotId, float]] = field(default_factory=set)
     """The later requests that got a route to its goal while it waited."""
     waits_for: RobotId = ''
@@ -63,6 +65,12 @@ class Walker(Holder):
         """What it holds is narrow, so a plan can begin at its end."""
         is_granted_wide = self.granted and self.granted[-1].room_m > TRACK_M
         return self.request.held.room_m <= TRACK_M and not is_granted_wide
+
+    @property
+    def is_at_rest(self) -> bool:
+        """It holds only its spot, and is not about to walk on."""
+        stays = self.is_stalled or not (self.goals or self.makes_room)
+        return stays and len(self.request.held.centimetres) == 2
 
     @property
     def can_be_led(self) -> bool:
@@ -98,6 +106,7 @@ class Walker(Holder):
         request, self.intent, self.evacuee = report.request, report.intent, report.evacuee
         self.can_make_room, self.urgency = report.can_make_room, report.urgency or Urgency()
         self.path, self.begun = graph.line(request.path) if request.path else [], report.begun
+        self.is_stalled = report.stall is not None
         goals = graph.line(request.goals) if request.goals else []
         if goals != self.goals[-len(goals) :]:
             self.trip, self.waits_for, self.overtaken_by = Trip(asked_at), '', set()
