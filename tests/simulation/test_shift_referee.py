@@ -331,3 +331,10 @@ def test_work_goes_on_under_its_first_names_after_a_rename_and_a_stop_of_all():
     result = run.run()
     assert (result.violation, result.bites['requests: estop']) == ('', 1)
     assert run.team.ledger.tasks['task_0001'].spec.stops[0].place == 'orient'
+
+
+def test_a_task_may_fail_because_an_operator_has_cancelled_its_predecessor():
+    first = order(1.0, 'west', kind='hold', duration_s=60.0)
+    second = order(2.0, 'east', predecessors=('task_0001',))
+    result = run_shift(in_the_rooms(first, second, request(4.0, 'cancel', order=1), seconds=5.0))
+    assert (result.violation, result.tasks) == ('', {'CANCELLED': 1, 'FAILED': 1})

@@ -32,6 +32,9 @@ def _is_accounted_for(task: Task, truth: Truth) -> bool:
         troubles = (one for one in truth.run.faults if isinstance(one, VehicleTrouble))
         if any(one.vehicle == task.robot and one.kind in FORGETTING for one in troubles):
             return True  # The vehicle may have done its action, so nobody repeats the task.
+        before = filter(None, map(truth.run.ledger.tasks.get, task.spec.predecessors))
+        if any(one.state in (TaskState.CANCELLED, TaskState.FAILED) for one in before):
+            return True  # It fails with its predecessor, which is judged by itself.
         if not is_given_up and _may_not_fit(task, truth):
             truth.exemptions[Exemption.NO_ROUTE_FOR_LOAD] += 1
             return True
