@@ -67,10 +67,14 @@ class Waiting:
         self._immobile_since = math.inf
         self._waited_s = 0.0
         self._obstructed_at = self._stood_by_choice_at = self._queued_at = -math.inf
+        self._ticked_at = self._runs_since = -math.inf
+        """When it last ran, and since when it has run without being frozen."""
 
     def tick(self, standstill: Wait | None, now: Instant) -> None:
         """Update `wait`, given why the body must stand."""
-        running = self._state.running
+        if now.work - self._ticked_at > STALL_S:
+            self._runs_since = now.work
+        running, self._ticked_at = self._state.running, now.work
         if running is None:
             errands = self._errands() if self._state.report.is_fit else {}
             held_up = self._between_attempts(errands) if errands or self._failed else None
@@ -136,7 +140,9 @@ class Waiting:
         state, running = self._state, self._state.running
         cause = self._immobility(can_make_room)
         self._immobile_since = min(self._immobile_since, now) if cause else math.inf
-        seconds = max(0.0, now - (self._immobile_since if cause else self._headway.since))
+        # The time for which the process was frozen must not be blamed on its wait.
+        since = self._immobile_since if cause else max(self._headway.since, self._runs_since)
+        seconds = max(0.0, now - since)
         is_task = running is not None and running.errand is None
         if cause is Immobility.PAUSED and is_task:
             seconds = min(seconds, self._headway.seconds(now))  # work on the spot goes on
