@@ -6,12 +6,15 @@
 import json
 
 import pytest
+from tests.simulation.small_shifts import in_the_rooms, order, request
 from tests.simulation.test_progress import ROOMS, alerts, send, until_alert
 from tests.virtual_hall import write_hall
 
 from muster.core.types import Outcome
 from muster.core.waits import WaitKind
 from muster.execution.skills import SkillStep
+from muster.scenarios.shifts.run import ShiftRun
+from muster.scenarios.shifts.shift import Event, Happening
 from muster.testing import VirtualTeam
 
 DOCKED = ROOMS | {'places': ROOMS['places'] | {'c': {'x': 0, 'y': 3, 'kind': 'dock'}}}
@@ -69,3 +72,12 @@ def test_an_errand_that_keeps_failing_is_reported_at_the_time_of_the_team_file(t
         team.run(55)
         assert not alerts(team)
         assert 'the contacts are bent' in until_alert(team, 'robot_stuck', 30).text
+
+
+def test_a_robot_sets_out_for_home_as_soon_as_the_area_in_its_way_is_removed():
+    spill = Event(25.0, Happening.SPILL, {'place': 'a'})
+    events = order(1.0, 'desk', 'r1'), spill, request(27.0, 'send_home', robot='r1')
+    run = ShiftRun(in_the_rooms(*events, operator_s=5.0, seconds=95.0))
+    result = run.run()
+    assert (result.violation, result.bites['visits: robot_stuck']) == ('', 1)
+    assert run.team.robots['r1'].body.pose.x < 0

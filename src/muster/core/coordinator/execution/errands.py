@@ -68,11 +68,13 @@ class Errands:
         self._config, self._ledger, self._alone = config, ledger, alone
         self._chosen: Task | None = None
         self._taken_stops = TakenStops(state)
+        self._route_rules: object = None
 
     def update(self, now: Instant, is_crossing: bool) -> None:
         """Look at the battery, choose the next task, and follow an evacuation."""
         state, running = self.state, self.state.running
         self.now, self.is_crossing = now, is_crossing
+        self._follow_route_rules()
         state.orders.follow(state.is_present())
         state.charging.follow(state.orders, state.report)
         state.charging.consider(state.report, running, state.schedule, now, state.has_lease)
@@ -89,6 +91,15 @@ class Errands:
         elif not is_crossing:
             report, wait = state.last_stop.as_unfit(state.report), self.waiting.wait
             state.evacuation.follow(report, wait, state.charging.is_at_dock(report), now.work)
+
+    def _follow_route_rules(self) -> None:
+        """Try a failed walk again at once if a lane or an area that may have barred it changes."""
+        roadmap, state = self._config.roadmap, self.state
+        rules = roadmap.version, roadmap.conditions.closed, roadmap.conditions.rules
+        if rules != self._route_rules:
+            self._route_rules = rules
+            for errand in (state.way_home, state.evacuation, self.way):
+                errand.rest.forget()
 
     def ended(self, running: Running, outcome: Outcome, detail: str, now: float) -> None:
         """Take the end of any task or errand, at a work time."""

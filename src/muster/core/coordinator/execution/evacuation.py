@@ -68,7 +68,7 @@ class Evacuation:
         self._outbox = outbox
         self._name = f'evacuate@{config.me}.{incarnation}'
         self._walks = 0
-        self._rest = Rest()
+        self.rest = Rest()
         self._avoided: dict[Pose2D, float] = {}
         self.reset()
 
@@ -105,7 +105,7 @@ class Evacuation:
         """At the last two looks."""
         self._failure = ''
         self._avoided.clear()
-        self._rest.forget()
+        self.rest.forget()
 
     def follow(self, report: RobotReport, wait: Wait | None, is_docked: bool, now: float) -> None:
         """Choose the place, and renew the report to the controller. Call it in every tick of an
@@ -140,7 +140,7 @@ class Evacuation:
         A robot that has made room returns only to a place that no other robot is sent to.
         """
         goal, refuge = self._goal, self.refuge
-        if goal is None or now < self._rest.until:
+        if goal is None or now < self.rest.until:
             return None
         is_own = refuge is not None and refuge.is_own and not refuge.is_shared
         if self.has_arrived and not (is_own and separation(here, goal) > THERE_M):
@@ -159,7 +159,7 @@ class Evacuation:
         goal = running.spec.stops[0].pose
         if outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED):
             self._avoided[goal], self._failure, self._looks_at = now + AVOIDS_S, detail, -math.inf
-            self._rest.ended(Outcome.ROBOT_FAILED, now)
+            self.rest.ended(Outcome.ROBOT_FAILED, now)
         elif outcome is Outcome.SUCCEEDED and goal == self._goal and not self.has_arrived:
             self.has_arrived, self._failure = True, ''
             names = (name for name, at in self._config.roadmap.places.items() if at == goal)

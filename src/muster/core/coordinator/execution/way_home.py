@@ -30,7 +30,6 @@ class WayHome:
         self._config = config
         self._name = f'{WAY_HOME}{incarnation}'
         self._ways = 0
-        self._closed = ledger.closed_lanes
         self._has_visited = False
         """It has been at a home without radio, which it must leave at once."""
         self.rest = Rest()
@@ -59,9 +58,6 @@ class WayHome:
     def set_out(self, here: Pose2D, now: float) -> Running | None:
         """What the body is to be at in order to come home; None when it need not walk, or should
         not yet."""
-        before, self._closed = self._closed, self._ledger.closed_lanes
-        if before - self._closed:  # The lane that has opened may be why its walks failed.
-            self.rest.forget()
         if not self.is_wanted or now < self.rest.until:
             return None
         if (home := self.goal(here)) is None:
