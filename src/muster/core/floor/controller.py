@@ -104,6 +104,7 @@ class TrafficController:
         for robot, hold in holds.items():
             self._admit(robot, hold, now, is_recorded=True)
         self._reservations.reconcile_pairs()
+        self._reservations.renew_recalls()
         self._passages = PassageUse(graph, self.walkers.values(), now)
 
     def expect(self, starts: Mapping[RobotId, Pose2D], now: float) -> None:

@@ -236,6 +236,14 @@ class Reservations(Generic[H]):
         """Ask a robot to stop and return its floor, which stays reserved until it has."""
         holder.is_recalled = True
 
+    def renew_recalls(self) -> None:
+        """Recall the floor that an earlier leader may have recalled. The ledger has no record of
+        that, but it has the cause: floor from which another robot could be touched."""
+        for holder in self.holders.values():
+            box = geometry.box_of((x, m + self._graph.config.apart_m) for x, m in holder.shapes)
+            near = conflicts.in_box(box, self.holders.values())
+            self._recall_around(holder, [one for one in near if one is not holder])
+
     def forget(self, robot: RobotId) -> None:
         """Free the floor of a robot that the ledger no longer has."""
         del self.holders[robot]
@@ -288,9 +296,9 @@ class Reservations(Generic[H]):
         if holder.extra_m > before_m:
             self._recall_around(holder)
 
-    def _recall_around(self, holder: Holder) -> None:
+    def _recall_around(self, holder: Holder, among: Iterable[Holder] | None = None) -> None:
         """Recall the granted floor from which a robot could now be touched."""
-        for one in self.holders.values():
+        for one in self.holders.values() if among is None else among:
             one.is_recalled |= any(
                 self.blocker(one, line, strip.room_m, True)
                 for strip in one.strips
