@@ -36,7 +36,8 @@ HONOURED = {
     'BodyEntry': 'speed battery_j idle_w walking_w charge_w gauge_step taper_above dead_docks',
     'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
-    'again_after_s steps after robot parameters energy_j labels is_interruptible any_order',
+    'again_after_s steps after robot parameters energy_j labels is_interruptible any_order '
+    'load_kind',
     'StepEntry': 'kind stops duration_s parameters timeout_s answer_after_s name once optional '
     'retries when inputs station command into transfer may_stay',
     'ConditionModel': 'step status value equals not_equals above below at_least at_most one_of '
