@@ -28,6 +28,7 @@ ALLOWED = {
     'contextvars',
     'dataclasses',
     'enum',
+    'fnmatch',
     'functools',
     'graphlib',
     'hashlib',
