@@ -52,3 +52,23 @@ def test_a_dispensed_load_slows_its_robot(tmp_path, squads, is_cancelled):
             plant.run(1)
             speeds.append(separation(before, plant.pose('r1')))
         assert max(speeds) == pytest.approx(LIMIT, rel=0.03)
+
+
+@pytest.mark.parametrize('squads', ['a', 'ab'])
+def test_a_robot_learns_no_speed_from_a_box_with_slow_contents(tmp_path, squads):
+    kinds = {'glass': {'max_speed': LIMIT}}
+    with shop(
+        tmp_path, {'box_1': 'gauge'}, squads=squads, load_kinds=kinds, learning=True
+    ) as team:
+        fill = FILL[0] | {'parameters': GEAR}, FILL[1]
+        packing = team.client.submit_mission(fill, robot='r1', load_kind='glass')
+        assert packing.wait(200).state is TaskState.DONE
+        robot, box = f'r{len(squads)}', {'parcel': 'box_1'}
+        task = team.client.submit('carry_parcel', ['gauge', 'bin'], parameters=box, robot=robot)
+        assert task.wait(300).state is TaskState.DONE
+        team.run(60)
+        assert not team.simulation.ledger.learned.parameters
+        assert (
+            team.client.submit('go_to', ['gauge'], robot=robot).wait(200).state is TaskState.DONE
+        )
+        team.run_until(lambda: team.simulation.ledger.learned.parameters, 60)

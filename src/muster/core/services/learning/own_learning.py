@@ -32,7 +32,17 @@ from muster.core.services.learning.types import model
 from muster.core.services.learning.types.corrections import Corrections
 from muster.core.services.learning.types.model import Update, key, parts, stated_as
 from muster.core.services.learning.types.records import LOAD_KG, Job, Memory, Record, load_of
-from muster.core.types import TEAM, Instant, Outcome, Pace, Pose2D, RobotId, RobotReport, TaskSpec
+from muster.core.types import (
+    TEAM,
+    HiddenLoads,
+    Instant,
+    Outcome,
+    Pace,
+    Pose2D,
+    RobotId,
+    RobotReport,
+    TaskSpec,
+)
 from muster.core.waits import Wait, WaitKind
 
 REPEATS = 3
@@ -181,11 +191,16 @@ class OwnLearning:
         )
 
     def _has_slow_load(self, spec: TaskSpec) -> bool:
-        kinds, table = self._config.load_kinds, self._ledger.loads
-        held = table.held_by(Location.ROBOT, self._config.me)
-        rows = (*held, *(one for box in held for one in table.contents_of(box.name)))
-        speeds = (speed_of_row(kinds, self._ledger, row) for row in rows)
-        return bool(leg_speeds(kinds, spec)) or any(map(math.isfinite, speeds))
+        kinds, me, ledger = self._config.load_kinds, self._config.me, self._ledger
+        hidden = ledger.duty.hidden_loads or HiddenLoads()
+        return (
+            bool(leg_speeds(kinds, spec))
+            or me in hidden.aboard
+            or any(
+                row.name in hidden.packed or math.isfinite(speed_of_row(kinds, ledger, row))
+                for row in ledger.loads.held_by(Location.ROBOT, me)
+            )
+        )
 
     def _refresh(self) -> None:
         self.pace = self._learner.pace(self._deviations)
