@@ -7,19 +7,22 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING
 
 from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.client.team_state import TeamState
 from muster.core.coordinator.base.views import ResourceView, RobotSummary, RobotView, TeamView
-from muster.core.ledger.missions import awaits_confirmation
-from muster.core.ledger.task import Task
+from muster.core.ledger.task import Task, awaits_confirmation
 from muster.core.missions import step_in_words
 from muster.core.services.vehicles.types.messages import VehicleView
 from muster.core.types import RobotId, Severity, Stop, TaskSpec, TaskState
-from muster.invariants.record import Record
+from muster.dashboard.long_table import LongTable
+
+if TYPE_CHECKING:
+    from muster.client.team_state import TeamState
+    from muster.invariants.record import Record
 
 STATE_STYLES = {
     TaskState.PENDING: 'yellow',
@@ -138,7 +141,7 @@ def tasks_table(
 
     With `is_cut` a row is one line, whatever its reason.
     """
-    table = Table(box=box.SIMPLE_HEAD, pad_edge=False, expand=False)
+    table = LongTable()
     for heading in ('task', 'what', 'state', 'robot'):
         table.add_column(heading, no_wrap=True)
     for heading in ('attempt', 'waited', 'took'):
