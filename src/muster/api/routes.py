@@ -21,7 +21,7 @@ import msgspec
 from muster.api import background, inputs
 from muster.api.problems import ProblemError, refused
 from muster.client import models, wire
-from muster.client.incidents import read_incidents
+from muster.client.incidents import Incidents, read_incidents
 from muster.client.orders.export import account_csv
 from muster.client.remedies import apply_remedy
 from muster.client.sites import SiteChange, SiteEdit, SiteFile, rollback_edit
@@ -280,7 +280,7 @@ async def list_schedules(call: Call) -> wire.Schedules:
 @_route('GET', '/overdue', wire.Schedules)
 async def list_overdue(call: Call) -> wire.Schedules:
     """List the schedules with `after_success_s` whose work is overdue, the longest first."""
-    found = types.overdue(await call.team.schedules(), await _now(call))
+    found = types.overdue(await call.team.schedules(), await call.team.now())
     return wire.Schedules(await _records(wire.record_of_schedule, found))
 
 
@@ -356,10 +356,10 @@ async def list_alerts(call: Call) -> wire.Alerts:
     return wire.Alerts(await read_alerts(call.team))
 
 
-@_route('GET', '/incidents', wire.Incidents)
-async def list_incidents(call: Call) -> wire.Incidents:
+@_route('GET', '/incidents', Incidents)
+async def list_incidents(call: Call) -> Incidents:
     """List the causes that need a person, with their alerts, most urgent first."""
-    return wire.Incidents(await read_incidents(call.team))
+    return Incidents(await read_incidents(call.team))
 
 
 @_route(

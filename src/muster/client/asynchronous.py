@@ -25,8 +25,6 @@ from muster.client.errors import (
     WaitTimeoutError,
 )
 from muster.client.identity import account, new_request_id
-from muster.client.incidents import Incident, read_incidents
-from muster.client.remedies import apply_remedy
 from muster.client.sites import (
     DEFAULT_NAME,
     SiteChange,
@@ -38,6 +36,7 @@ from muster.client.sites import (
 )
 from muster.client.transport import (
     ANSWER_S,
+    TOKEN_VARIABLE,
     Alert,
     AlertSource,
     CameraPicture,
@@ -55,16 +54,12 @@ from muster.client.transport import (
 )
 from muster.client.unconfirmed import still_stopped_advice
 from muster.core import types
-from muster.core.coordinator.status.explanation import Explanation
-from muster.core.coordinator.status.loads import LoadRecord
-from muster.core.ledger.history import Action, Event
+from muster.core.ledger.history_records import Action, Event
+from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.model_versions import RolloutAction
-from muster.core.operations.table import OPERATIONS
 from muster.core.remedies import Remedy
-from muster.core.services.rollout.status import Models
 from muster.core.services.vehicles.types.messages import VehicleView
-from muster.core.shift.account import ShiftAccount
 from muster.core.stations import StationStatus
 from muster.core.types import (
     MusterError,
@@ -77,14 +72,18 @@ from muster.core.types import (
     TaskState,
 )
 from muster.runtime.site_listing import PlaceRecord, SkillRecord
-from muster.runtime.storage.archive import TaskFilter
+from muster.runtime.storage.task_filter import TaskFilter
 
 if TYPE_CHECKING:
     import ssl
 
     from typing_extensions import Self, Unpack
 
+    from muster.client.incidents import Incident
     from muster.client.typed_fields import Options
+    from muster.core.coordinator.status.explanation import Explanation
+    from muster.core.services.rollout.status import Models
+    from muster.core.shift.account import ShiftAccount
 
     class Changes(Options, total=False):
         """The fields that `amend` can replace, and its condition."""
@@ -97,7 +96,6 @@ if TYPE_CHECKING:
         on_failure: Sequence[StepLike]
 
 
-TOKEN_VARIABLE = 'MUSTER_TOKEN'
 POLL_S = 10.0
 """[s] for which one call of the transport waits for a task or an event."""
 SILENT_S = 30.0
@@ -163,11 +161,12 @@ class AsyncClient:
     ) -> None:
         self._timeout = timeout
         if transport is None and url:
+            from muster.client.connections.pooled import PooledConnections
             from muster.client.http import HttpTransport
 
             urls = [url] if isinstance(url, str) else url
             token = token or os.environ.get(TOKEN_VARIABLE, '')
-            transport = HttpTransport(urls, token, timeout, tls)
+            transport = HttpTransport(urls, token, timeout, PooledConnections(tls))
         if transport is None:
             transport = _ros_transport(domain_id, namespace)
         self._transport = transport
@@ -206,6 +205,8 @@ class AsyncClient:
         self, operation: str, /, *, request_id: str | None = None, **arguments: Any
     ) -> Response:
         """Ask for any operation by its name, as in `perform('pause_robot', robot='g1_1')`."""
+        from muster.core.operations.table import OPERATIONS
+
         if operation not in OPERATIONS:
             raise InvalidRequestError(f'{operation!r} is none of {", ".join(OPERATIONS)}')
         try:
@@ -218,6 +219,8 @@ class AsyncClient:
         self, remedy: Remedy, *, request_id: str | None = None, **arguments: str | bool
     ) -> Response:
         """Carry out one of an alert's `remedies`. That of `locate` needs the argument `where`."""
+        from muster.client.remedies import apply_remedy
+
         whole = msgspec.structs.replace(remedy, arguments=remedy.arguments | arguments)
         return await apply_remedy(self._transport, whole, _id(request_id), account(), self.request)
 
@@ -693,6 +696,8 @@ class AsyncClient:
 
     async def incidents(self) -> list[Incident]:
         """The causes that need a person, with their alerts, most urgent first."""
+        from muster.client.incidents import read_incidents
+
         return list(await read_incidents(self._transport))
 
     async def vehicles(self) -> list[VehicleView]:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
 from muster.client.asynchronous import POLL_S, AsyncClient, AsyncTaskHandle
 from muster.client.errors import NoTeamError, WaitTimeoutError
 from muster.client.transport import ANSWER_S, Transport
-from muster.core.ledger.history import Event
+from muster.core.ledger.history_records import Event
 from muster.core.ledger.task import Task
 from muster.core.types import Response, TaskId
 

@@ -10,20 +10,17 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-import ssl
 import time
 from collections import deque
 from collections.abc import Sequence
-from typing import Any, TypeVar
-from urllib.parse import quote, urlsplit
+from typing import TYPE_CHECKING, Any, TypeVar
+from urllib.parse import quote, urlencode, urlsplit
 
-import aiohttp
 import msgspec
-from yarl import URL
 
 from muster.client import errors, wire
+from muster.client.connections import Connections, ExchangeError
 from muster.client.identity import account
-from muster.client.incidents import Incident
 from muster.client.sites import S_PER_MB, SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.client.transport import (
     Alert,
@@ -36,13 +33,9 @@ from muster.client.transport import (
     StopReport,
     Survey,
 )
-from muster.core.coordinator.status.explanation import Explanation
-from muster.core.coordinator.status.loads import LoadRecord
-from muster.core.ledger.history import Action
-from muster.core.ledger.receipts import task_number
-from muster.core.ledger.task import Task
-from muster.core.services.rollout.status import Models
-from muster.core.shift.account import ShiftAccount
+from muster.core.ledger.history_records import Action
+from muster.core.ledger.loads.table import LoadRecord
+from muster.core.ledger.task import Task, task_number
 from muster.core.types import (
     UNREADABLE,
     ConfigurationError,
@@ -58,13 +51,18 @@ from muster.core.types import (
     TaskResult,
 )
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
-from muster.runtime.storage.archive import MOST_ROWS, TaskFilter
+from muster.runtime.storage.task_filter import MOST_ROWS, TaskFilter
+
+if TYPE_CHECKING:
+    from muster.client.incidents import Incident
+    from muster.core.coordinator.status.explanation import Explanation
+    from muster.core.services.rollout.status import Models
+    from muster.core.shift.account import ShiftAccount
 
 BATCH = 128
 """Requests in one call. Fewer: more round trips. More: answers are reported later."""
 ATTEMPT_S = 2.0
 """[s] for which one server waits for the team's answer before the next is tried."""
-CONNECT_S = 1.0
 MARGIN_S = 8.0
 """[s] beyond its own waiting after which a server that is read from is taken to be gone."""
 RETRY_S = 0.1
@@ -99,7 +97,7 @@ class HttpTransport:
     """
 
     def __init__(
-        self, urls: Sequence[str], token: str, timeout: float, tls: ssl.SSLContext | None = None
+        self, urls: Sequence[str], token: str, timeout: float, connections: Connections
     ) -> None:
         if not (token and token.isascii() and token.isprintable()):
             raise ConfigurationError(
@@ -110,17 +108,13 @@ class HttpTransport:
         """The first is used until it fails."""
         self._headers = {'Authorization': f'Bearer {token}'}
         self._timeout = timeout
-        self._tls = tls
-        self._session: aiohttp.ClientSession | None = None
+        self._connections = connections
 
     async def open(self) -> None:
-        connector = aiohttp.TCPConnector(ssl=self._tls or True, limit=0)
-        self._session = aiohttp.ClientSession(connector=connector, headers=self._headers)
+        await self._connections.open()
 
     async def close(self) -> None:
-        session, self._session = self._session, None
-        if session is not None:
-            await session.close()
+        await self._connections.close()
 
     async def request_all(
         self, requests: Sequence[Request], on_answer: OnAnswer, timeout: float
@@ -204,6 +198,8 @@ class HttpTransport:
         return await newest(limit) if len(found) == 10_000 < limit else found
 
     async def account(self, since: float, until: float, last_s: float) -> ShiftAccount:
+        from muster.core.shift.account import ShiftAccount
+
         given = {'since': since, 'until': until, 'last': 0.0 if since else last_s}
         query = [(name, repr(value)) for name, value in given.items() if value]
         return await self._read('/account', ShiftAccount, query, slow_s=FETCH_S)
@@ -223,6 +219,8 @@ class HttpTransport:
         return [*map(wire.job_of_record, (await self._read('/jobs', wire.Jobs)).jobs)]
 
     async def models(self) -> Models:
+        from muster.core.services.rollout.status import Models
+
         return await self._read('/models', Models)
 
     async def expected_ends(self) -> dict[TaskId, float]:
@@ -276,7 +274,9 @@ class HttpTransport:
             return ()
 
     async def incidents(self) -> tuple[Incident, ...]:
-        return (await self._read('/incidents', wire.Incidents)).incidents
+        from muster.client.incidents import Incidents
+
+        return (await self._read('/incidents', Incidents)).incidents
 
     async def status(self) -> Status:
         return await self._read('/team', Status)
@@ -285,6 +285,8 @@ class HttpTransport:
         return await self._read('/survey', Survey)
 
     async def explain(self, task_id: TaskId) -> Explanation:
+        from muster.core.coordinator.status.explanation import Explanation
+
         return await self._read(f'{_path_of(task_id)}/explanation', Explanation)
 
     async def estop(self, robots: Sequence[RobotId], is_stopped: bool, by: str) -> StopReport:
@@ -399,31 +401,26 @@ class HttpTransport:
         patience_s: float,
         body: bytes | None = None,
     ) -> Value:
-        if self._session is None:
-            raise RuntimeError('use the client inside `async with AsyncClient(url) as team:`')
+        target = f'{url}{path}?{urlencode(query, errors="replace")}'.removesuffix('?')
+        headers = self._headers | ({} if body is None else {'Content-Type': 'application/json'})
         try:
-            async with self._session.request(
-                'GET' if body is None else 'POST',
-                URL(url + path, encoded=True).with_query(list(query)),
-                data=body,
-                headers=None if body is None else {'Content-Type': 'application/json'},
-                timeout=aiohttp.ClientTimeout(total=patience_s, sock_connect=CONNECT_S),
-                allow_redirects=False,
-            ) as response:
-                data = await response.read()
-        except (aiohttp.ClientError, asyncio.TimeoutError) as error:
-            unsent = aiohttp.ClientConnectorError, getattr(aiohttp, 'ConnectionTimeoutError', ())
+            status, data, retry_after = await asyncio.wait_for(
+                self._connections.exchange(target, headers, body), patience_s
+            )
+        except ExchangeError as error:
             reason = f'{url}: {str(error) or "no answer"}'
-            raise _UnavailableError(reason, may_have_acted=not isinstance(error, unsent)) from None
+            raise _UnavailableError(reason, may_have_acted=error.may_be_sent) from None
+        except asyncio.TimeoutError:
+            raise _UnavailableError(f'{url}: no answer', may_have_acted=True) from None
         try:
-            if response.status == 200:
+            if status == 200:
                 return data if isinstance(data, kind) else wire.decode(data, kind)
             problem = wire.decode(data, wire.Problem)
         except UNREADABLE:
-            reason = f"{url}: status {response.status}, and not an answer of muster's API"
-            may_have_acted = not 300 <= response.status < 500
+            reason = f"{url}: status {status}, and not an answer of muster's API"
+            may_have_acted = not 300 <= status < 500
             raise _UnavailableError(reason, may_have_acted=may_have_acted) from None
-        raise _error_of(url, problem, response.headers.get('Retry-After', ''))
+        raise _error_of(url, problem, retry_after)
 
 
 def _error_of(url: str, problem: wire.Problem, retry_after: str) -> Exception:

@@ -102,6 +102,12 @@ class _Sign:
     known_from: Alert | None = None
 
 
+class Incidents(msgspec.Struct, frozen=True):
+    """The causes that need a person, most urgent first."""
+
+    incidents: tuple[Incident, ...]
+
+
 @runtime_checkable
 class IncidentSource(Protocol):
     """A transport that has incidents also while nobody leads."""

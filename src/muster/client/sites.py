@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, Protocol
 import msgspec
 
 from muster.client.errors import RefusedError
-from muster.core.site.renames import find_renames
 from muster.core.types import ConfigurationError
 from muster.runtime.files.text_file import InputWarning, decode, read_bytes
 from muster.runtime.site_listing import Difference
@@ -119,6 +118,7 @@ def compare(
     Its errors are conflicts, unless the present site has them too, or the file `is_known` as an
     earlier version. So is a rule that an imported file lacks, unless only rules differ.
     """
+    from muster.core.site.renames import find_renames
     from muster.runtime.world_difference import differences
     from muster.sites.dropped_rules import IMPORTED, RULES, dropped_rules
     from muster.sites.world_checks import PREVENT_RUN, Severity, check_world

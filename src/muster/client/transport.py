@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Protocol, runtime_checkable
+from typing import TYPE_CHECKING, Protocol, runtime_checkable
 
 import msgspec
 
@@ -14,15 +14,12 @@ from muster.client.freshness import UNKNOWN, Freshness
 from muster.client.sites import SiteChange, SiteEdit, SiteSource
 from muster.core.alerts import NO_LEADER, SHUT_DOWN
 from muster.core.coordinator.base.views import ResourceView, RobotView, SquadView, TeamView
-from muster.core.coordinator.status.explanation import Explanation
-from muster.core.coordinator.status.loads import LoadRecord
-from muster.core.ledger.history import Action, Event
+from muster.core.ledger.history_records import Action, Event
+from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
 from muster.core.remedies import Remedy
-from muster.core.services.rollout.status import Models
 from muster.core.services.vehicles.types.messages import VehicleView
-from muster.core.shift.account import ShiftAccount
 from muster.core.stations import StationStatus
 from muster.core.types import (
     Delivery,
@@ -38,8 +35,14 @@ from muster.core.types import (
     TaskResult,
 )
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
-from muster.runtime.storage.archive import TaskFilter
+from muster.runtime.storage.task_filter import TaskFilter
 
+if TYPE_CHECKING:
+    from muster.core.coordinator.status.explanation import Explanation
+    from muster.core.services.rollout.status import Models
+    from muster.core.shift.account import ShiftAccount
+
+TOKEN_VARIABLE = 'MUSTER_TOKEN'
 ANSWER_S = 15.0
 """[s] in which a team that lost its leader has a new one and answers."""
 OnAnswer = Callable[[Response], object]

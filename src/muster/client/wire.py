@@ -18,11 +18,10 @@ from typing import Annotated, Any, TypeVar
 import msgspec
 from msgspec import inspect
 
-from muster.client.incidents import Incident
 from muster.client.sites import SiteRecord
 from muster.client.transport import Alert, Closure
-from muster.core.coordinator.status.loads import LoadRecord
-from muster.core.ledger.history import Action
+from muster.core.ledger.history_records import Action
+from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.parameters import is_too_deep
 from muster.core.patches import revision_of, revision_of_schedule
@@ -217,12 +216,6 @@ class Alerts(msgspec.Struct, frozen=True):
     """The alerts that are active."""
 
     alerts: tuple[Alert, ...]
-
-
-class Incidents(msgspec.Struct, frozen=True):
-    """The causes that need a person, most urgent first."""
-
-    incidents: tuple[Incident, ...]
 
 
 class Deliveries(msgspec.Struct, frozen=True):

@@ -43,11 +43,13 @@ def uses_ros() -> bool:
 def given_transport(timeout: float) -> Transport:
     """Return the connection of a command that does not use ROS. A program that invokes commands
     can give one as click's `obj`, such as that of a team in virtual time."""
-    from muster.client.asynchronous import TOKEN_VARIABLE
+    from muster.client.connections.single_use import SingleUseConnections
     from muster.client.http import HttpTransport
+    from muster.client.transport import TOKEN_VARIABLE
 
     context, token = click.get_current_context(), os.environ.get(TOKEN_VARIABLE, '')
-    return context.obj or HttpTransport(context.meta[_URLS], token, timeout)
+    urls = context.meta.get(_URLS, ())
+    return context.obj or HttpTransport(urls, token, timeout, SingleUseConnections())
 
 
 def connect(timeout: float = ANSWER_S) -> Client:

@@ -16,7 +16,7 @@ from muster.client.exits import RefusedError
 
 if TYPE_CHECKING:
     from muster.client import Client
-    from muster.core.ledger.history import Action
+    from muster.core.ledger.history_records import Action
     from muster.core.ledger.task import Task
 
 STATES = ('pending', 'awarded', 'executing', 'done', 'failed', 'cancelled')
@@ -67,15 +67,15 @@ def tasks(
     if as_csv and as_json:
         raise click.UsageError('--csv and --json: give one of the two')
     from muster.cli.terminal.listing import task_fields
-    from muster.core.coordinator.leader.oblivion import KEPT
-    from muster.dashboard.tables import tasks_table
+    from muster.core.ledger.task import KEPT
 
     with connect() as client:
         if actions:
             _show_actions(client.actions(task_ids, limit), as_json)
             return
         in_ledger = client.tasks(limit=None, archived=False)
-        shown = _find(client, task_ids, states, limit if archived or labels else 0, labels or {})
+        most = limit if archived or labels else 0
+        shown = _find(client, in_ledger, task_ids, states, most, labels or {})
         listed = sum(task.state.is_final for task in in_ledger)
         status = client.status()
         team, now = status.team, status.now
@@ -89,6 +89,8 @@ def tasks(
     elif not shown:
         echo('no tasks' if not states else f'no tasks are {" or ".join(states)}')
     else:
+        from muster.dashboard.tables import tasks_table
+
         print_rich(tasks_table(shown, now))
     older = team.tasks_done + team.tasks_failed + team.tasks_cancelled - listed
     if older > 0 and listed >= KEPT and not (archived or task_ids or labels):
@@ -97,13 +99,16 @@ def tasks(
 
 def _find(
     client: Client,
+    in_ledger: list[Task],
     task_ids: tuple[str, ...],
     states: tuple[str, ...],
     limit: int | None,
     labels: dict[str, str],
 ) -> list[Task]:
     """The matching tasks, oldest first; without ids, with all archived ones or `limit` of them."""
-    from muster.core.ledger.receipts import task_number
+    from muster.core.ledger.task import task_number
+    from muster.core.types import TaskState
+    from muster.runtime.storage.task_filter import TaskFilter
 
     if task_ids:
         found = {task.id: task for task in client.tasks(ids=task_ids, limit=None)}
@@ -113,10 +118,8 @@ def _find(
         chosen = (task for task in chosen if labels.items() <= task.spec.labels.items())
         return [task for task in chosen if not states or task.state.name.lower() in states]
     older = client.tasks(states, labels, limit=limit) if limit != 0 else []
-    found = {
-        task.id: task
-        for task in (*older, *client.tasks(states, labels, limit=None, archived=False))
-    }
+    wanted = TaskFilter(states=tuple(TaskState[one.upper()] for one in states), labels=labels)
+    found = {task.id: task for task in (*wanted.select(in_ledger), *older)}
     return sorted(found.values(), key=lambda task: task_number(task.id))
 
 

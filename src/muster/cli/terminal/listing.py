@@ -5,16 +5,18 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 
-from muster.client.team_state import TeamState
-from muster.core.coordinator.base.views import RobotView
-from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.task import Task
-from muster.core.services.rollout.status import RolloutSummary
 from muster.core.types import RobotId, Stop
+
+if TYPE_CHECKING:
+    from muster.client.team_state import TeamState
+    from muster.core.coordinator.base.views import RobotView
+    from muster.core.coordinator.status.explanation import Explanation
+    from muster.core.services.rollout.status import RolloutSummary
 
 UNTOLD = ('rank', 'group', 'ready', 'ended', 'failed_by', 'avoid', 'failed_on', 'account')
 """What the ledger holds of a task and muster_msgs/Task does not."""

@@ -22,6 +22,8 @@ from muster.core.ledger.loads.hand_overs import handed_over, note_hand_overs
 from muster.core.ledger.loads.history import newest_of
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
+from muster.core.ledger.task import awaits_confirmation as awaits_confirmation
+from muster.core.ledger.task import awaits_partner as awaits_partner
 from muster.core.loads import open_picks
 from muster.core.missions import (
     CLEANUP_OF,
@@ -231,26 +233,6 @@ def clear_step(state: LedgerState, command: ClearStep) -> Applied:
 def cleared(progress: Progress) -> Progress:
     """The same progress, with leave to go ahead."""
     return msgspec.structs.replace(progress, is_cleared=True)
-
-
-def awaits_confirmation(task: Task) -> bool:
-    """A robot stands at a `CONFIRM` step. To be asked of the top group's task."""
-    if task.progress is None or not _is_waiting(task):
-        return False
-    is_begun = task.progress.action is not None
-    steps = task.spec.steps[task.progress.step :][:1]
-    return all(one.kind == CONFIRM and (is_begun or not one.station) for one in steps)
-
-
-def awaits_partner(task: Task) -> bool:
-    """A robot or a vehicle stands at a `MEET` step."""
-    steps = task.spec.steps[task.progress.step :] if task.progress is not None else ()
-    return _is_waiting(task) and bool(steps) and steps[0].kind == MEET
-
-
-def _is_waiting(task: Task) -> bool:
-    is_at_work = task.state is TaskState.EXECUTING and not task.trouble
-    return is_at_work and task.progress is not None and not task.progress.is_cleared
 
 
 def steps_done(task: Task) -> int:

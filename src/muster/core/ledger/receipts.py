@@ -13,7 +13,6 @@ import hashlib
 import struct
 import zlib
 from collections.abc import Iterable
-from functools import lru_cache
 from itertools import chain, islice, takewhile
 
 import msgspec
@@ -27,6 +26,8 @@ from muster.core.ledger.commands import (
     SetTime,
     fields_of,
 )
+from muster.core.ledger.task import task_name as task_name
+from muster.core.ledger.task import task_number as task_number
 from muster.core.model_versions import ModelFile
 from muster.core.types import RequestId, Response, TaskId
 
@@ -89,19 +90,6 @@ def refusal_of_reuse(first: Response) -> Response:
         use += f', of {first.task_id}'
     reason = f'{REUSED}{first.request_id!r} was already used for {use}; give this one a new id'
     return Response(first.request_id, False, reason=reason, code=refusals.ID_REUSED)
-
-
-def task_name(number: int) -> TaskId:
-    """The id of the team's n-th task."""
-    return f'task_{number:04d}'
-
-
-@lru_cache(maxsize=1024)
-def task_number(task_id: TaskId) -> int:
-    """The inverse of `task_name`; 0 for any other text."""
-    digits = task_id.removeprefix('task_')
-    number = int(digits) if digits.isascii() and digits.isdigit() and len(digits) < 10 else 0
-    return number if task_name(number) == task_id else 0
 
 
 class Receipts:

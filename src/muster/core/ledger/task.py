@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import zlib
+from functools import lru_cache
 
 import msgspec
 
@@ -13,6 +14,8 @@ from muster.core.patches import revision_of
 from muster.core.stations import Visit
 from muster.core.types import (
     CARGO_MARK,
+    CONFIRM,
+    MEET,
     Cargo,
     Progress,
     RequestId,
@@ -26,6 +29,10 @@ from muster.core.types import (
 ATTEMPTS_PER_ORDER = 1000
 """A group gives a task back before it has used up so many. Three levels of groups fit into the
 32 bits that an attempt has in messages to bodies."""
+
+KEPT = 500
+"""The newest ended tasks that stay in the ledger in any case, for people to look at. More: longer
+lists, which a new leader has to tell first of all."""
 
 REPORTED_FAILURES = 3
 """Failures without progress after which operators hear of a task."""
@@ -275,3 +282,36 @@ def wants_credit(task: Task, robot: RobotId, spec: int) -> bool:
 
 
 _ENCODER = msgspec.msgpack.Encoder()
+
+
+def task_name(number: int) -> TaskId:
+    """The id of the team's n-th task."""
+    return f'task_{number:04d}'
+
+
+@lru_cache(maxsize=1024)
+def task_number(task_id: TaskId) -> int:
+    """The inverse of `task_name`; 0 for any other text."""
+    digits = task_id.removeprefix('task_')
+    number = int(digits) if digits.isascii() and digits.isdigit() and len(digits) < 10 else 0
+    return number if task_name(number) == task_id else 0
+
+
+def awaits_confirmation(task: Task) -> bool:
+    """A robot stands at a `CONFIRM` step. To be asked of the top group's task."""
+    if task.progress is None or not _is_waiting(task):
+        return False
+    is_begun = task.progress.action is not None
+    steps = task.spec.steps[task.progress.step :][:1]
+    return all(one.kind == CONFIRM and (is_begun or not one.station) for one in steps)
+
+
+def awaits_partner(task: Task) -> bool:
+    """A robot or a vehicle stands at a `MEET` step."""
+    steps = task.spec.steps[task.progress.step :] if task.progress is not None else ()
+    return _is_waiting(task) and bool(steps) and steps[0].kind == MEET
+
+
+def _is_waiting(task: Task) -> bool:
+    is_at_work = task.state is TaskState.EXECUTING and not task.trouble
+    return is_at_work and task.progress is not None and not task.progress.is_cleared

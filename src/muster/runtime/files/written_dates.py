@@ -12,8 +12,6 @@ from datetime import date, datetime
 from functools import cache, lru_cache
 from typing import Any
 
-from dateutil.parser import isoparser
-
 LANGUAGES = [
     *('en', 'de', 'fr', 'es', 'it', 'pt', 'nl', 'sv', 'da', 'nb', 'fi'),
     *('pl', 'cs', 'hu', 'ru', 'uk', 'tr', 'zh', 'ja', 'ko'),
@@ -32,6 +30,8 @@ _ISO = re.compile(r'(\d{4}-\d\d-\d\d|20\d{6})(?:(?:T|,? +|(?<=\d{8})(?=\d{4}))(\
 def iso_date(text: str) -> date | None:
     """Read a date of ISO 8601, as a `datetime` if it has a time. That may follow a space."""
     if parts := _ISO.fullmatch(text.upper().replace('UTC', 'Z')):
+        from dateutil.parser import isoparser
+
         day, hour, rest = parts.groups('')
         clock = f'T{"0" * (len(hour) % 2)}{hour}{rest.replace(" ", "")}' if hour else ''
         with suppress(ValueError, OverflowError):

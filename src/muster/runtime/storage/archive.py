@@ -28,12 +28,14 @@ from muster.core.types import RobotId, StorageError, TaskId, TaskState
 from muster.runtime.storage import reserve
 from muster.runtime.storage.archive_tally import OF_HELP, read_tally
 from muster.runtime.storage.sqlite_version import user_version
+from muster.runtime.storage.task_filter import ALWAYS as ALWAYS
+from muster.runtime.storage.task_filter import MOST_ROWS as MOST_ROWS
+from muster.runtime.storage.task_filter import Period as Period
+from muster.runtime.storage.task_filter import TaskFilter as TaskFilter
 
 FILE_NAME = 'archive.sqlite3'
 IN_MEMORY = Path(':memory:')
 """The path of a simulated robot's archive. Threads may take turns at it."""
-MOST_ROWS = 500
-"""In one answer: it is one ROS message, and clients ask for more page by page."""
 MOST_BRIEFS = 5000
 """Likewise, of the tasks in a tally."""
 BUSY = 'the archive is busy; ask again later'
@@ -81,43 +83,7 @@ _FOLLOWING = {'tasks': 'number < ?', 'actions': 'at <= ? AND (at < ? OR request_
 SCHEMA_VERSION = len(MIGRATIONS)
 
 Row = TypeVar('Row', Task, Action, Event)
-Period: TypeAlias = tuple[float, float]
-"""[s] team time: its start, and the first moment after it. 0: no limit."""
 RowKey: TypeAlias = tuple[float, str]
-ALWAYS: Period = (0.0, 0.0)
-
-
-class TaskFilter(msgspec.Struct, frozen=True):
-    """Selects tasks; an empty field matches all."""
-
-    task_ids: tuple[TaskId, ...] = ()
-    states: tuple[TaskState, ...] = ()
-    labels: dict[str, str] = {}
-    robot: RobotId = ''
-    """It has the task, had it last, or is named by it."""
-    kind: str = ''
-    before: int = 0
-    """Only tasks with a lower number."""
-    submitted: Period = ALWAYS
-    ended: Period = ALWAYS
-    """With another period, only tasks that have ended match."""
-
-    def select(self, tasks: Iterable[Task]) -> list[Task]:
-        """The tasks that meet every condition."""
-        ids = set(self.task_ids)
-        return [task for task in tasks if (not ids or task.id in ids) and self._matches(task)]
-
-    def _matches(self, task: Task) -> bool:
-        return (
-            (not self.states or task.state in self.states)
-            and (not self.robot or self.robot in (task.robot, task.spec.robot, *task.crew))
-            and self.kind.lower() in ('', task.spec.kind.lower())
-            and self.labels.items() <= task.spec.labels.items()
-            and (not self.before or task_number(task.id) < self.before)
-            and _is_within(task.submitted_at, self.submitted)
-            and _is_within(task.ended_at, self.ended)
-            and (self.ended == ALWAYS or task.state.is_final)
-        )
 
 
 class Query(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -402,11 +368,6 @@ def _refuse_newer(path: Path, version: int) -> None:
             f'{path} has schema version {version}, but this release of muster knows '
             f'only {SCHEMA_VERSION}: install the newer release, or move the file away'
         )
-
-
-def _is_within(at: float, period: Period) -> bool:
-    since, until = period
-    return at >= since and (not until or at < until)
 
 
 def _task_conditions(query: Query) -> Iterator[tuple[str, tuple[object, ...]]]:

@@ -12,12 +12,10 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.ledger.commands import ForgetTasks
 from muster.core.ledger.forgetting import ANSWERS, long_over
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task import KEPT
 from muster.core.time_steps import time_ago
 from muster.core.types import Instant, TaskId
 
-KEPT = 500
-"""Newest of them that stay in any case, for people to look at. More: longer lists, which a new
-leader has to tell first of all."""
 AGE_S = 600.0
 """[s] for which all stay, so that robots that were cut off and programs that heard no answer find
 what they ask about."""
