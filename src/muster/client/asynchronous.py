@@ -556,7 +556,7 @@ class AsyncClient:
     async def estop(self, *robots: RobotId) -> StopReport:
         """Stop robots at once, or all if none is named. It needs no leader.
 
-        Raises OutcomeUnknownError if a robot has not answered: it may still move.
+        Raises OutcomeUnknownError if a robot has not answered or still brakes: it may still move.
         """
         return _checked(await self._transport.estop(robots, True, account()))
 

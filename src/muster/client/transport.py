@@ -170,7 +170,7 @@ class StopReport(msgspec.Struct, frozen=True, kw_only=True):
     done: tuple[RobotId, ...]
     refused: dict[RobotId, str]
     silent: tuple[RobotId, ...]
-    """Robots that have not answered, and may still move."""
+    """Robots that have not confirmed it, and may still move. It includes the `braking`."""
     troubles: tuple[str, ...]
     """Everything that is not as requested, in words."""
     without_radio: dict[RobotId, MotionBound] = {}
@@ -180,6 +180,8 @@ class StopReport(msgspec.Struct, frozen=True, kw_only=True):
     None for a release."""
     still_stopped: tuple[RobotId, ...] = ()
     """After a release of all: the robots that are stopped by name, and need their own release."""
+    braking: tuple[RobotId, ...] = ()
+    """Robots that have acknowledged the stop, and did not stand yet at their last answer."""
 
 
 class EventPage(msgspec.Struct, frozen=True):

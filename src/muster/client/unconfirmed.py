@@ -33,6 +33,11 @@ def still_stopped_advice(robots: Sequence[RobotId]) -> str:
     )
 
 
+def braking_text(robot: RobotId) -> str:
+    """Say that a robot obeys a stop, and has not been seen to stand."""
+    return f'{robot} has acknowledged the stop, but was still braking at its last answer'
+
+
 def unconfirmed_text(
     robot: RobotId, bound: MotionBound | None, is_committed: bool | None = None
 ) -> str:

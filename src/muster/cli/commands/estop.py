@@ -53,9 +53,9 @@ def estop(
     --all --release ends only a stop of all, and lists the robots that are still stopped by name.
     A release by name frees a robot from both.
 
-    The exit status is 4 if a robot did not answer. That robot may still be moving. Its teammates
-    pass the stop on to it. If the command says that the stop is committed, the robot learns of it
-    before it may work again. A longer --timeout keeps asking it.
+    The exit status is 4 if a robot did not answer, or was still braking. That robot may still be
+    moving. Its teammates pass the stop on to it. If the command says that the stop is committed,
+    the robot learns of it before it may work again. A longer --timeout keeps asking it.
 
     \b
     Examples:
@@ -100,7 +100,7 @@ def estop(
                 f'domain? Robots that are there may still move{session.reach_hint()}'
             )
         _tell_outcome(pull, release, as_json)
-        if pull.silent and (hint := session.reach_hint()):
+        if pull.unheard and (hint := session.reach_hint()):
             echo(hint.strip(), err=True)
         _raise_troubles(pull)
 
@@ -131,8 +131,10 @@ def _tell_delay(pull: Pull, left_s: float) -> None:
     """Say what is awaited: whoever wants robots to stop may have to go to their switches."""
     if not pull.is_begun:
         echo(f'No robot found yet: looking for {left_s:.0f} s more', err=True)
-    elif pull.silent:
-        echo(f'No answer yet from {", ".join(sorted(pull.silent))}: still asking', err=True)
+    if pull.braking:
+        echo(f'{", ".join(pull.braking)}: acknowledged, still braking', err=True)
+    if pull.unheard:
+        echo(f'No answer yet from {", ".join(pull.unheard)}: still asking', err=True)
         for robot, bound in pull.without_radio.items():
             echo(
                 f'{robot} may walk {bound.metres:g} m without radio: use its own emergency stop',
@@ -150,6 +152,7 @@ def _tell_outcome(pull: Pull | StopReport, release: bool, as_json: bool) -> None
                 'refused': pull.refused,
                 'silent': sorted(pull.silent),
                 **({'is_committed': pull.is_committed} if pull.silent and not release else {}),
+                **({'braking': pull.braking} if pull.braking else {}),
                 **({'still_stopped': pull.still_stopped} if pull.still_stopped else {}),
                 **({'without_radio': pull.without_radio} if pull.without_radio else {}),
             }
@@ -158,5 +161,5 @@ def _tell_outcome(pull: Pull | StopReport, release: bool, as_json: bool) -> None
         echo(f'{", ".join(done)}: {"released" if release else "stopped"}')
     if pull.still_stopped and not as_json:
         echo(still_stopped_advice(pull.still_stopped))
-    if pull.is_committed is not None and not pull.silent:
+    if pull.is_committed is not None and {*pull.silent} <= {*pull.braking}:
         echo(commit_text(pull.is_committed), err=True)

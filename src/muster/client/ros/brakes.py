@@ -29,9 +29,10 @@ from muster_msgs.msg import EstopRequest, EstopResponse
 from rclpy.node import Node
 
 from muster.client.identity import account
-from muster.client.unconfirmed import unconfirmed_text
+from muster.client.unconfirmed import braking_text, unconfirmed_text
 from muster.core.radio import MotionBound
 from muster.core.stops.requests import (
+    BRAKING,
     CLOCK,
     COMMIT_S,
     COMMITTED,
@@ -135,6 +136,8 @@ class Brakes:
             pull.age.hear(response.challenge, time.monotonic())
         elif (pull := self.pulls.get(response.request_id.removesuffix(TEAM))) is not None:
             pull.teams.add(response.challenge)
+        elif (pull := self.pulls.get(response.request_id.removesuffix(BRAKING))) is not None:
+            pull.hear_braking(response.message, response.roster)
 
 
 class Pull:
@@ -150,7 +153,8 @@ class Pull:
         self, brakes: Brakes, *, is_pulled: bool, by: str, is_for_all: bool = False
     ) -> None:
         self.silent: set[RobotId] = set()
-        """Those that have not answered."""
+        """Those whose result is outstanding, including the `braking`."""
+        self._acknowledged: set[RobotId] = set()
         self.done: dict[RobotId, str] = {}
         """Those that have done it, and what else there is to say."""
         self.refused: dict[RobotId, str] = {}
@@ -237,6 +241,12 @@ class Pull:
         elif robot not in self._signed:  # only the first: a newer stop must not be undone
             self._sign(robot, response.challenge)
 
+    def hear_braking(self, robot: RobotId, roster: Iterable[RobotId]) -> None:
+        """Take a robot's acknowledgement of a stop, which comes before its body stands."""
+        if self._is_for_all:
+            self._expect((robot, *roster))
+        self._acknowledged.add(robot)
+
     def _sign(self, robot: RobotId, challenge: str) -> None:
         from muster.runtime.access.signing_key import own_key, release_content
 
@@ -270,6 +280,16 @@ class Pull:
         return tuple(x for x in sorted(named) if x not in self.done or x in lists.get(x, ()))
 
     @property
+    def braking(self) -> tuple[RobotId, ...]:
+        """Those that have acknowledged the stop, and have not yet confirmed that they stand."""
+        return tuple(sorted(self.silent & self._acknowledged))
+
+    @property
+    def unheard(self) -> list[RobotId]:
+        """Those that have not answered at all."""
+        return sorted(self.silent - self._acknowledged)
+
+    @property
     def knows_roster(self) -> bool:
         """Every robot that has answered has named the members that it knows."""
         answered = (*self.done, *self.refused)
@@ -288,7 +308,7 @@ class Pull:
     @property
     def without_radio(self) -> dict[RobotId, MotionBound]:
         """The silent robots that may move without radio."""
-        return {robot: self._bounds[robot] for robot in sorted(self.silent & self._bounds.keys())}
+        return {robot: self._bounds[robot] for robot in self.unheard if robot in self._bounds}
 
     @property
     def troubles(self) -> tuple[str, ...]:
@@ -296,8 +316,9 @@ class Pull:
         return (
             *(
                 unconfirmed_text(robot, self._bounds.get(robot), self.is_committed)
-                for robot in sorted(self.silent)
+                for robot in self.unheard
             ),
+            *map(braking_text, self.braking),
             *(f'{robot}: {reason}' for robot, reason in sorted(self.refused.items())),
             *(f'{robot}: {remark}' for robot, remark in sorted(self.done.items()) if remark),
         )

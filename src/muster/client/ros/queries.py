@@ -25,6 +25,9 @@ from muster.ros.base.same_names import text_to_msg
 
 BRAKE_S = 2.0
 """[s] after which a robot that has not answered a stop is reported as silent."""
+STAND_S = 8.0
+"""[s] that a stop waits in all if every robot has answered, and some still brake. They do so by
+their own clock, which is slow in an overloaded simulator. A client over HTTP waits 12 s."""
 
 
 def schedules(link: TeamLink) -> Job[list[ScheduleStatus]]:
@@ -102,6 +105,8 @@ def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) 
     link.stops_under_way += 1
     try:
         yield from until(is_over, BRAKE_S + discovery_s)
+        if pull.braking and not pull.unheard:
+            yield from until(is_over, began + STAND_S - time.monotonic())
     finally:
         link.stops_under_way -= 1
     if not pull.is_begun:
@@ -114,4 +119,5 @@ def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) 
         without_radio=pull.without_radio,
         is_committed=pull.is_committed,
         still_stopped=pull.still_stopped,
+        braking=pull.braking,
     )

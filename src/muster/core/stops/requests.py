@@ -28,6 +28,8 @@ A publisher on `/team/estop` has these options:
   `challenge`, and give it the answers whose `request_id` ends in `#clock`.
 - Ask whether a stop is committed: Repeat it with `?` before each name, or with the one name `?`
   for all. If it is, members answer with `#committed` after the `request_id`, and no `robot`.
+- Learn that a robot has a stop before its body stands: Until then it answers each copy with
+  `#braking` after the `request_id`, no `robot`, and its name in `message`.
 """
 
 from __future__ import annotations
@@ -43,6 +45,8 @@ QUERY = '?'
 """Put before each name of a stop, it asks whether that stop is committed, and stops nobody."""
 COMMITTED = '#committed'
 """Follows the request id in the answer to such a query. There is no answer until it is true."""
+BRAKING = '#braking'
+"""Follows the request id while a robot obeys a stop and still moves. `message` is its name."""
 CLOCK = '#clock'
 """Follows the request id when a member cannot tell whether a release is older than a stop. The
 `challenge` of that answer is a reading of the member's clock, for `ReleaseAge.hear`."""

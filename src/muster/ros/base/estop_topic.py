@@ -14,7 +14,7 @@ from rclpy.publisher import Publisher
 from rclpy.serialization import deserialize_message
 
 from muster.core.stops.keeper import StopKeeper
-from muster.core.stops.requests import CLOCK, COMMITTED, QUERY, TEAM, age_in, team_in
+from muster.core.stops.requests import BRAKING, CLOCK, COMMITTED, QUERY, TEAM, age_in, team_in
 from muster.core.types import RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.estops import ID_LENGTH, release_refusal
@@ -56,7 +56,7 @@ class EstopTopic:
     ----------
     roster : those that must answer too.
     verifier : None where releases need no signature.
-    complete : turns the keeper's answer into the member's; None if it is too early to answer.
+    complete : turns the keeper's answer into the member's; None while its body brakes.
     """
 
     def __init__(
@@ -109,8 +109,11 @@ class EstopTopic:
             refusal = partial(release_refusal, self._verifier, keeper.me, challenge, request)
             response.message = keeper.release_signed(request_id, challenge, refusal, now)
         response.success = not response.message
-        if is_addressed and (answer := self._complete(request, response)) is not None:
-            answer.roster = sorted(self._roster())
-            if request.release and answer.success and not answer.message:
-                answer.message = keeper.remark(request_id, robots)
-            qos.try_publish(self._responses, answer)
+        if not is_addressed:
+            return
+        if (answer := self._complete(request, response)) is None:
+            answer = EstopResponse(request_id=request.request_id + BRAKING, message=keeper.me)
+        elif request.release and answer.success and not answer.message:
+            answer.message = keeper.remark(request_id, robots)
+        answer.roster = sorted(self._roster())
+        qos.try_publish(self._responses, answer)

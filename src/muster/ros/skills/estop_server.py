@@ -5,7 +5,7 @@
 
 Anybody may stop the robot. In a team with `operators`, a release must be signed together with a
 challenge that changes at every stop and every restart, so a recorded release is useless later.
-A robot stops at once, but answers on the topic only when its body stands, or has failed to.
+A robot stops and acknowledges at once, but confirms only when its body stands, or has failed to.
 The robot records each stop and release as an event and in its archive.
 """
 

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from muster.client.errors import NoTeamError, NotFoundError, RefusedError
 from muster.client.jobs.link import FIND_S, Job, Result
 from muster.client.transport import CameraPicture, DriveCommand, DriveState, StopReport
-from muster.client.unconfirmed import unconfirmed_text
+from muster.client.unconfirmed import braking_text, unconfirmed_text
 from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.ledger.help_requests import no_request_for_help
 from muster.core.stops.requests import COMMIT_S, FOR_ALL, still_stopped_in
@@ -100,6 +100,8 @@ def estop(
     if (yield from link.until(is_answered, BRAKE_S)) and is_stopped and not is_committed():
         yield from link.until(is_committed, COMMIT_S)
     silent = tuple(name for name in asked if not is_done(name))
+    braking = tuple(name for name in silent if name in answers)
+    unheard = [name for name in silent if name not in answers]
     refused = {name: answers[name] for name in asked if answers.get(name)}
     held = tuple(sorted(held_by_name()))
     committed = is_committed() if is_stopped else None
@@ -111,12 +113,14 @@ def estop(
         refused=refused,
         silent=silent,
         troubles=(
-            *(unconfirmed_text(name, bounds.get(name), committed) for name in silent),
+            *(unconfirmed_text(name, bounds.get(name), committed) for name in unheard),
+            *map(braking_text, braking),
             *(f'{name}: {reason}' for name, reason in refused.items()),
         ),
         is_committed=committed,
         still_stopped=held,
-        without_radio={name: bounds[name] for name in silent if name in bounds},
+        without_radio={name: bounds[name] for name in unheard if name in bounds},
+        braking=braking,
     )
 
 
