@@ -11,6 +11,7 @@ from itertools import pairwise
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import FloorGraph
+from muster.core.floor.layout import Earlier
 from muster.core.floor.people import PeopleConfig
 from muster.core.site.graph import Floats
 from muster.core.site.regions import Region
@@ -48,9 +49,20 @@ def floor_graph_of(
         if known is None or (known.config, known.has_people, known.people) != wanted:
             parking = [name for name, place in world.places.items() if place.kind == PARKING]
             parts = world.roadmap(), partial(_clearance, world), world.one_at_a_time()
-            _graphs[:] = [(world, FloorGraph(*parts, config, parking, blocks_doorway, people))]
-            _graphs[0][1].prepare()
+            earlier = _layouts_for(world, *_graphs[0]) if _graphs else {}
+            graph = FloorGraph(*parts, config, parking, blocks_doorway, people, earlier)
+            graph.prepare()
+            _graphs[:] = [(world, graph)]
         return _graphs[0][1]
+
+
+def _layouts_for(world: World, old: World, graph: FloorGraph) -> dict[str, Earlier]:
+    """Return the layouts of another world's graph that a world can start from."""
+    return {
+        level: Earlier(layout, solids)
+        for level, layout in graph.layouts.items()
+        if (solids := floor_of(world, level).changes_since(floor_of(old, level))) is not None
+    }
 
 
 def walking_only_of(world: World) -> frozenset[Lane]:

@@ -33,6 +33,7 @@ from dataclasses import dataclass, field
 
 import numpy as np
 import scipy
+from numpy.typing import NDArray
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import ON_LANE_S, FloorGraph
@@ -74,13 +75,13 @@ def check_waiting_room(
     metres, book = graph.metres((), '', world.planning_speed), graph.rulebook
     forbidden = RuleCosts(graph).forbidden(book.packed(book.permanent))
     metres[np.isin(graph.arc_ends, forbidden).any(axis=0)] = np.inf
+    parts = _parts(world, graph, np.isfinite(metres))
     is_open = np.isfinite(metres).tolist()
-    parts = _parts(world, graph, is_open)
     largest = max(parts, key=lambda part: len(part.spots), default=None)
     links = (graph.links(graph.point(at), at.level) for at in starts.values())
     starts_at = Counter(spots[0] for spots in links if spots)
     for part in parts:
-        is_home_of_several = sum(starts_at[spot] for spot in part.spots) > 1
+        is_home_of_several = sum(starts_at[spot] for spot in starts_at.keys() & part.spots) > 1
         if part is not largest and not is_home_of_several and _is_closet(part, graph):
             continue
         there = world.pose_of(next(iter(part.places)))
@@ -89,7 +90,7 @@ def check_waiting_room(
             yield Finding(Severity.WARNING, 'few_waiting_spots', _shortage(part, count, robots))
 
 
-def _parts(world: World, graph: FloorGraph, is_open: list[bool]) -> list[_Part]:
+def _parts(world: World, graph: FloorGraph, is_open: NDArray[np.bool_]) -> list[_Part]:
     """Those that have a place outside all zones, in the order of the world's places."""
     tails, heads = (ends[is_open] for ends in graph.arc_ends)
     shape = (len(graph.spots), len(graph.spots))
@@ -100,7 +101,9 @@ def _parts(world: World, graph: FloorGraph, is_open: list[bool]) -> list[_Part]:
     for name in world.places:
         if not zones.at(at := world.pose_of(name)):
             spot = graph.spot_at[graph.point(at)]
-            parts.setdefault(labels[spot], _Part(at.level)).places[name] = spot
+            if labels[spot] not in parts:
+                parts[labels[spot]] = _Part(at.level)
+            parts[labels[spot]].places[name] = spot
     for spot, label in enumerate(labels):
         if label in parts:
             parts[label].spots.append(spot)
@@ -121,10 +124,11 @@ def _is_closet(part: _Part, graph: FloorGraph) -> bool:
 def _count(part: _Part, graph: FloorGraph, is_open: list[bool], enough: int) -> int:
     """The most waiting spots that any of a few orders of choosing finds, up to `enough`."""
     places = set(part.places.values())
-    candidates = [spot for spot in part.spots if graph.rest_s[spot] < ON_LANE_S / 2]
+    rest_s = graph.rest_s.tolist()
+    candidates = [spot for spot in part.spots if rest_s[spot] < ON_LANE_S / 2]
     orders = (
-        lambda spot: graph.rest_s[spot],
-        lambda spot: (spot not in graph.parking, -graph.rest_s[spot]),
+        lambda spot: rest_s[spot],
+        lambda spot: (spot not in graph.parking, -rest_s[spot]),
         lambda spot: (graph.spots[spot].real, graph.spots[spot].imag),
         lambda spot: (graph.spots[spot].imag, graph.spots[spot].real),
     )

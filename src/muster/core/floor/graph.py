@@ -15,7 +15,7 @@ and restrictions that apply to it, and its plans obey exactly those.
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cached_property, lru_cache, partial
 from typing import NamedTuple
 
@@ -38,10 +38,11 @@ from muster.core.floor.geometry import (
 from muster.core.floor.kernels.arrays import Network
 from muster.core.floor.kernels.intervals import descend
 from muster.core.floor.kernels.shapes import TOLERANCE_M
+from muster.core.floor.layout import Earlier, Layout, lay_out
 from muster.core.floor.messages import Footprint, Strip
 from muster.core.floor.moves import MOVE_M, Moves, moves_off_lanes
 from muster.core.floor.people import USUAL_TOP_SPEED, PeopleConfig
-from muster.core.floor.spots import ROOM_M, Ints, LanePieces, as_xy, beside_lanes, least_along
+from muster.core.floor.spots import ROOM_M, Ints, LanePieces, as_xy, least_along
 from muster.core.floor.walls import Walls
 from muster.core.site.local_rules import RADIO_MARGIN_M
 from muster.core.site.roadmap import Roadmap
@@ -98,6 +99,7 @@ class FloorGraph:
     parking : the places that are meant for idle robots.
     blocks_doorway : whether a body at a pose keeps people from a doorway; None without people.
     people : the team's rule for them.
+    earlier : by level, layouts of another version of the site. They only save time.
     """
 
     def __init__(
@@ -109,6 +111,7 @@ class FloorGraph:
         parking: Collection[str] = (),
         blocks_doorway: Callable[[Pose2D], bool] | None = None,
         people: PeopleConfig = PeopleConfig(),
+        earlier: Mapping[str, Earlier] | None = None,
     ) -> None:
         self.people = people
         self.config, self._blocks_doorway = config, blocks_doorway
@@ -129,9 +132,11 @@ class FloorGraph:
         """From each spot to the nearest lane."""
         self._zone_moves: dict[str, list[int]] = {}
         self._spots_by_level: dict[str, range] = {}
+        self.layouts: dict[str, Layout] = {}
         for level in self._levels:
             first = len(self.spots)
-            self._lay_level(level, {name: at for name, at in poses.items() if at.level == level})
+            own = {name: at for name, at in poses.items() if at.level == level}
+            self._lay_level(level, own, (earlier or {}).get(level))
             self._spots_by_level[level] = range(first, len(self.spots))
         self.moves = len(self._moves.ends)
         self.distances_us = 150.0 + 0.08 * self.moves
@@ -503,7 +508,7 @@ class FloorGraph:
             found = [old or new for old, new in zip(found, names, strict=True)]
         return found
 
-    def _lay_level(self, level: str, poses: dict[str, Pose2D]) -> None:
+    def _lay_level(self, level: str, poses: dict[str, Pose2D], earlier: Earlier | None) -> None:
         numbers = {name: number for number, name in enumerate(poses)}
         own = [n for n, (a, b) in enumerate(self.lanes) if a in numbers and b in numbers]
         lanes = [(numbers[a], numbers[b]) for a, b in map(self.lanes.__getitem__, own)]
@@ -512,11 +517,13 @@ class FloorGraph:
         room, lane_m = partial(self._room, level), np.zeros(len(points))
         moves = Moves.on_lanes(pieces, room)
         if lanes:
-            aside = beside_lanes(pieces, room, self.config.spacing_m, self._roadmap.access_m)
-            points = np.concatenate((points, aside))
-            lane_m = pieces.near(points)[1][:, 0]
-            zones = partial(self._zones_along, level, margin_m=ZONE_EDGE_M)
-            moves = moves.joined(moves_off_lanes(points, pieces, np.array(lanes), room, zones))
+            distances_m = self.config.spacing_m, self._roadmap.access_m
+            self.layouts[level] = layout = lay_out(pieces, room, distances_m, earlier)
+            points, lane_m = layout.survey.points, layout.survey.at_spots.metres
+            zones = (
+                partial(self._zones_along, level, margin_m=ZONE_EDGE_M) if self._zones else None
+            )
+            moves = moves.joined(moves_off_lanes(layout.survey, pieces, np.array(lanes), zones))
         on_lanes = self._zones_along(level, *pieces.points[pieces.ends.T])
         for move, zone in enumerate(on_lanes, first_move):
             if zone:

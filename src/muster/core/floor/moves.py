@@ -12,14 +12,27 @@ import numpy as np
 import scipy
 from numpy.typing import NDArray
 
+from muster.core.floor.edits import positions
 from muster.core.floor.geometry import Floats, Points
-from muster.core.floor.spots import ROOM_M, Clearance, Ints, LanePieces, as_xy, least_along
+from muster.core.floor.spots import (
+    NEAREST_PIECES,
+    ROOM_M,
+    Clearance,
+    Edit,
+    Ints,
+    LanePieces,
+    as_xy,
+    least_along,
+    probes_for,
+)
 
 MOVE_M = 1.75
 """[m] of the longest move between two spots."""
 CORNER_M = 0.11
 """[m] by which a spot in the corner of two lanes may be nearer to one of them. The spots of a lane
 lie up to 0.1 m farther apart than the row beside it is from the lane."""
+AS_NEAR_M = 0.03
+"""[m] within which two lanes count as equally near."""
 BATCH = 20_000
 """Points that are compared with the lanes at once, which bounds the memory for that."""
 
@@ -55,12 +68,93 @@ class Moves(NamedTuple):
         return Moves._make(map(np.concatenate, zip(self, other, strict=True)))
 
 
+class NearLanes(NamedTuple):
+    """The pieces of lanes that are nearest to each of some points."""
+
+    metres: Floats
+    pieces: NDArray[np.int32]
+    """(points, few) those within `CORNER_M` of the nearest; -1 for none."""
+    is_as_near: NDArray[np.bool_]
+
+    @classmethod
+    def of(cls, points: Points, lanes: LanePieces) -> NearLanes:
+        shape = len(points), NEAREST_PIECES
+        found = cls(np.empty(len(points)), np.full(shape, -1, np.int32), np.zeros(shape, np.bool_))
+        for rows in (slice(first, first + BATCH) for first in range(0, len(points), BATCH)):
+            near, metres = lanes.near(points[rows])
+            least, columns = metres[:, :1], slice(near.shape[1])
+            found.metres[rows] = least[:, 0]
+            found.pieces[rows, columns] = np.where(metres < least + CORNER_M, near, -1)
+            found.is_as_near[rows, columns] = metres < least + AS_NEAR_M
+        return found
+
+    def after(self, edit: Edit, rows: Ints, points: Points, lanes: LanePieces) -> NearLanes:
+        """Return the same as `of`. `rows` has the earlier row of each point, or -1."""
+        if not len(self.metres):
+            return self.of(points, lanes)
+        metres, renumbered = self.metres[rows], np.append(edit.pieces, -1).astype(np.int32)
+        pieces = renumbered.take(self.pieces.take(rows, axis=0))
+        found = NearLanes(metres, pieces, self.is_as_near.take(rows, axis=0))
+        stale = np.flatnonzero((rows < 0) | edit.lanes.reach(points, metres + CORNER_M))
+        for column, fresh in zip(found, self.of(points[stale], lanes), strict=True):
+            column[stale] = fresh
+        return found
+
+    def table(self, lanes: LanePieces, in_corner: bool = False) -> scipy.sparse.csr_array:
+        """For each point the nearest lane, and those that are as near."""
+        rows, columns = (self.pieces >= 0 if in_corner else self.is_as_near).nonzero()
+        numbers = lanes.lanes[self.pieces[rows, columns]]
+        return _table(rows, numbers, len(self.metres), lanes.lanes[-1] + 1)
+
+
+class Survey(NamedTuple):
+    """The measurements from which the moves off the lanes follow. They take most of the time, so
+    those that an edit of the site cannot have changed are used again."""
+
+    points: Points
+    pairs: Ints
+    """(pairs, 2) the spots that are near enough for a move, and not joined by a lane."""
+    probes: int
+    clear_m: Floats
+    at_spots: NearLanes
+    at_middles: NearLanes
+
+    @classmethod
+    def of(
+        cls,
+        points: Points,
+        pieces: LanePieces,
+        room: Clearance,
+        earlier: tuple[Survey, Edit] | None = None,
+    ) -> Survey:
+        pairs = scipy.spatial.KDTree(as_xy(points)).query_pairs(MOVE_M, output_type='ndarray')
+        count = len(points)
+        keys = np.sort(pairs @ (1, count))
+        keys = keys[~np.isin(keys, np.sort(pieces.ends) @ (1, count), kind='sort')]
+        pairs = np.column_stack(np.divmod(keys, count)[::-1])
+        a, b = points[pairs.T]
+        probes, middles = probes_for(float(np.abs(b - a).max(initial=0.0))), (a + b) / 2
+        if earlier is None or earlier[0].probes != probes or not len(earlier[0].pairs):
+            near = NearLanes.of(points, pieces), NearLanes.of(middles, pieces)
+            return cls(points, pairs, probes, least_along(room, a, b, probes), *near)
+        old, edit = earlier
+        spots = positions(points.tolist(), old.points.tolist())
+        known, wanted = (x @ (1, len(old.points)) for x in (old.pairs, spots[pairs]))
+        rows = np.minimum(known.searchsorted(wanted), len(known) - 1)
+        rows[(known[rows] != wanted) | (spots[pairs[:, 0]] < 0)] = -1
+        clear_m = old.clear_m[rows]
+        is_stale = (rows < 0) | edit.solids.reach(middles, np.abs(clear_m) + MOVE_M / 2)
+        clear_m[is_stale] = least_along(room, a[is_stale], b[is_stale], probes)
+        at_spots = old.at_spots.after(edit, spots, points, pieces)
+        at_middles = old.at_middles.after(edit, rows, middles, pieces)
+        return cls(points, pairs, probes, clear_m, at_spots, at_middles)
+
+
 def moves_off_lanes(
-    points: Points,
+    survey: Survey,
     pieces: LanePieces,
     lanes: Ints,
-    room: Clearance,
-    zones: Callable[[Points, Points], list[str]],
+    zones: Callable[[Points, Points], list[str]] | None,
 ) -> Moves:
     """Short free lines between spots that enter no zone.
 
@@ -70,19 +164,18 @@ def moves_off_lanes(
     Parameters
     ----------
     lanes : (lanes, 2) numbers of their places.
+    zones : the zone that each of some segments touches; None if the site has none.
     """
-    pairs = scipy.spatial.KDTree(as_xy(points)).query_pairs(MOVE_M, output_type='ndarray')
-    pairs, count = pairs[np.lexsort(pairs.T)], len(points)
-    pairs = pairs[~np.isin(pairs @ (count, 1), np.sort(pieces.ends) @ (count, 1))]
-    a, b = points[pairs.T]
-    clear_m = least_along(room, a, b)
-    at_spot = _nearest_lanes(pieces, points, len(lanes))
+    pairs, clear_m, count = survey.pairs, survey.clear_m, len(survey.points)
+    a, b = survey.points[pairs.T]
+    at_spot = survey.at_spots.table(pieces)
     firsts, lasts = (_table(np.arange(len(lanes)), ends, len(lanes), count) for ends in lanes.T)
     ends = at_spot @ (firsts + lasts)
     meet = _counts(ends[pairs[:, 0]].multiply(ends[pairs[:, 1]])) > 0
     is_kept = (clear_m >= ROOM_M - 0.02) & (np.abs(b - a) > 0.05)
     is_kept &= meet | (pairs[:, 1] >= len(pieces.points))
-    is_kept[is_kept] = [not zone for zone in zones(a[is_kept], b[is_kept])]
+    if zones is not None:
+        is_kept[is_kept] = [not zone for zone in zones(a[is_kept], b[is_kept])]
     apart, joins = np.flatnonzero(is_kept & ~meet), np.full(len(pairs), -1)
     here, there = ends[pairs[apart, 0]], ends[pairs[apart, 1]]
     for one, other in ((firsts.T, lasts.T), (lasts.T, firsts.T)):
@@ -91,9 +184,9 @@ def moves_off_lanes(
     is_kept &= meet | (joins >= 0)
     pairs, joins, a, b = pairs[is_kept], joins[is_kept], a[is_kept], b[is_kept]
     joined = np.flatnonzero(joins >= 0)
-    passed = _nearest_lanes(pieces, (a + b) / 2, len(lanes))
+    passed = survey.at_middles.table(pieces)[np.flatnonzero(is_kept)]
     passed += _table(joined, joins[joined], *passed.shape)
-    sole, clear = _sole(at_spot), _sole(_nearest_lanes(pieces, points, len(lanes), CORNER_M))
+    sole, clear = _sole(at_spot), _sole(survey.at_spots.table(pieces, in_corner=True))
     ruling = passed + sole[pairs[:, 0]] + sole[pairs[:, 1]]
     ruled, numbers = ruling.nonzero()
     rows, directing = (passed + clear[pairs[:, 0]] + clear[pairs[:, 1]]).nonzero()
@@ -119,16 +212,3 @@ def _table(rows: Ints, columns: Ints, height: int, width: int) -> scipy.sparse.c
 def _counts(table: scipy.sparse.csr_array) -> NDArray[np.intp]:
     """The number of entries in each row."""
     return np.bincount(table.nonzero()[0], minlength=table.shape[0])
-
-
-def _nearest_lanes(
-    pieces: LanePieces, points: Points, lanes: int, slack_m: float = 0.03
-) -> scipy.sparse.csr_array:
-    """For each point the nearest lane, and those that are as near."""
-    rows, numbers = [np.zeros(0, np.intp)], [np.zeros(0, np.intp)]
-    for first in range(0, len(points), BATCH):
-        near, metres = pieces.near(points[first : first + BATCH])
-        is_as_near = metres < metres[:, :1] + slack_m
-        rows.append(first + is_as_near.nonzero()[0])
-        numbers.append(pieces.lanes[near[is_as_near]])
-    return _table(np.concatenate(rows), np.concatenate(numbers), len(points), lanes)

@@ -10,16 +10,19 @@ import math
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from typing import NamedTuple
 
 import numpy as np
 import scipy
 from numpy.typing import NDArray
 
+from muster.core.floor.edits import Discs, in_order, positions, unmatched
+from muster.core.floor.edits import Ints as Ints
+from muster.core.floor.edits import as_xy as as_xy
 from muster.core.floor.geometry import Floats, Points, feet
 
 Clearance = Callable[[Points], Floats]
 """[m] from points of one level to the nearest solid thing."""
-Ints = NDArray[np.intp]
 
 STEP_M = 1.25
 """[m] between two spots of a lane at most."""
@@ -28,14 +31,15 @@ ROOM_M = 0.42
 APART_M = 0.8
 """[m] between two spots beside the lanes at least."""
 PROBE_M = 0.15
-FEW_PROBES = 1024
+FEW_PROBES = 50_000
 """Up to so many points are measured in one call."""
 NEAREST_PIECES = 8
-
-
-def as_xy(points: Points) -> Floats:
-    """Points as rows of x and y."""
-    return np.column_stack((points.real, points.imag))
+ROWS = (1.0, 2.0, 0.9, 0.75, 0.6, 0.48)
+"""The distances of spots from their lane, as multiples of the usual one, in order of choice."""
+ANCHORS, DIRECTIONS = (0.0, 1.0, 0.5, 0.25, 0.75), 8
+"""Spots are tried beside these shares of a piece, and in so many directions around a dead end."""
+MOST_ROUNDS = 8
+"""In which the choice of spots spreads from an edit, before all are chosen again."""
 
 
 def rounded(points: Points) -> Points:
@@ -43,11 +47,17 @@ def rounded(points: Points) -> Points:
     return np.asarray(np.round(100 * points.real) / 100 + 1j * (np.round(100 * points.imag) / 100))
 
 
-def least_along(measure: Clearance, a: Points, b: Points) -> Floats:
-    """The least value of a function on each of many short segments."""
+def probes_for(metres: float) -> int:
+    """Return the number of points at which a segment of some length is measured."""
+    return min(40, math.ceil(metres / PROBE_M) + 1)
+
+
+def least_along(measure: Clearance, a: Points, b: Points, count: int = 0) -> Floats:
+    """The least value of a function at `count` points of each of many short segments. By default,
+    the longest segment decides their number."""
     if not len(a):
         return np.zeros(0)
-    count = min(40, math.ceil(float(np.abs(b - a).max()) / PROBE_M) + 1)
+    count = count or probes_for(float(np.abs(b - a).max()))
     shares = np.linspace(0, 1, count)
     if len(a) * count <= FEW_PROBES:
         return np.asarray(measure((a + np.outer(shares, b - a)).ravel()).reshape(count, -1).min(0))
@@ -98,48 +108,147 @@ class LanePieces:
         return is_away
 
     @cached_property
+    def middles(self) -> Points:
+        return np.asarray(self.points[self.ends].mean(axis=1))
+
+    @cached_property
+    def half_m(self) -> float:
+        """Half the length of the longest piece."""
+        return float(np.abs(np.diff(self.points[self.ends])).max(initial=0.0)) / 2
+
+    @cached_property
+    def dead_ends(self) -> Points:
+        return self.points[np.flatnonzero(np.bincount(self.ends.ravel()) == 1)]
+
+    @cached_property
+    def keys(self) -> list[tuple[complex, complex]]:
+        """The ends of each piece, by which another version of the site finds it."""
+        return list(zip(*self.points[self.ends.T].tolist(), strict=True))
+
+    @cached_property
     def _middles(self) -> scipy.spatial.KDTree:
+        # A tree breaks ties by its shape, which far pieces change. A tiny shift leaves no ties.
         a, b = self.points[self.ends.T]
-        return scipy.spatial.KDTree(as_xy((a + b) / 2))
+        shift = 1e-7 * (complex(math.pi, math.e) + (b - a) * complex(0.1, math.sqrt(0.02)))
+        return scipy.spatial.KDTree(as_xy(self.middles + shift))
 
 
-def beside_lanes(pieces: LanePieces, room: Clearance, spacing_m: float, reach_m: float) -> Points:
-    """Up to two rows of spots on each side of the lanes, on which a robot blocks no lane.
+class Edit(NamedTuple):
+    """How the pieces of a level, and its solids, differ from those of an earlier version."""
+
+    pieces: Ints
+    dead_ends: Ints
+    """The new number of each earlier one. -1 if it is gone, or has changed its turn."""
+    lanes: Discs
+    solids: Discs
+
+    @classmethod
+    def between(cls, old: LanePieces, new: LanePieces, solids: Discs) -> Edit:
+        pieces = in_order(positions(old.keys, new.keys))
+        ends = in_order(positions(old.dead_ends.tolist(), new.dead_ends.tolist()))
+        changed = (
+            unmatched(old.middles, new.middles, pieces),
+            unmatched(old.dead_ends, new.dead_ends, ends),
+        )
+        return cls(
+            pieces, ends, Discs(np.concatenate(changed), max(old.half_m, new.half_m)), solids
+        )
+
+
+class SideSpots:
+    """Chooses up to two rows of spots on each side of the lanes, on which a robot blocks no lane.
 
     Where no such row fits, the spots lie as far out as the walls allow, so that two robots can
     still pass each other.
+
+    Each piece and each dead end has candidates in each row, which are numbered in the order of
+    trial. One is chosen if it has room, and none that was chosen before it is too near.
     """
-    a, b = pieces.points[pieces.ends.T]
-    normals = 1j * (b - a) / np.maximum(np.abs(b - a), 1e-9)
-    shares = (0.0, 1.0, 0.5, 0.25, 0.75)
-    anchors = np.concatenate([a + share * (b - a) for share in shares for _ in 'lr'])
-    sides = np.concatenate([sign * normals for _ in shares for sign in (1, -1)])
-    ends = np.flatnonzero(np.bincount(pieces.ends.ravel()) == 1)
-    around = np.exp(0.25j * np.pi * np.arange(8))
-    anchors = np.concatenate((anchors, np.repeat(pieces.points[ends], 8)))
-    sides = np.concatenate((sides, np.tile(around, len(ends))))
-    out_m = spacing_m + 0.15
-    chosen: list[complex] = []
-    for share in (1.0, 2.0, 0.9, 0.75, 0.6, 0.48):
-        if share * out_m > max(reach_m, out_m):
-            continue
-        points = rounded(np.asarray(anchors + share * out_m * sides))
-        kept = np.flatnonzero(room(points) >= ROOM_M)
-        least_m = spacing_m + 0.01 if share >= 0.9 else 0.5 * spacing_m + 0.01
-        tree = scipy.spatial.KDTree(as_xy(np.array(chosen)))
-        metres, _ = tree.query(as_xy(points[kept]), distance_upper_bound=APART_M + 0.01)
-        kept = kept[metres >= APART_M]
-        unique, inverse = np.unique(points[kept], return_inverse=True)
-        kept = kept[pieces.are_away(unique, least_m)[inverse]]
-        kept = kept[least_along(room, anchors[kept], points[kept]) >= 0.3]
-        chosen += _thinned(points[kept])
-    return np.array(chosen, dtype=np.complex128)
+
+    def __init__(
+        self, pieces: LanePieces, room: Clearance, spacing_m: float, reach_m: float
+    ) -> None:
+        self._pieces, self._room, self._spacing_m = pieces, room, spacing_m
+        a, b = pieces.points[pieces.ends.T]
+        normals, ends = 1j * (b - a) / np.maximum(np.abs(b - a), 1e-9), pieces.dead_ends
+        around = np.exp(2j * np.pi / DIRECTIONS * np.arange(DIRECTIONS))
+        anchors = [a + share * (b - a) for share in ANCHORS for _ in 'lr']
+        sides = [sign * normals for _ in ANCHORS for sign in (1, -1)]
+        self._anchors = np.concatenate([*anchors, ends.repeat(DIRECTIONS)])
+        self._sides = np.concatenate([*sides, np.tile(around, len(ends))])
+        self._out_m = out_m = spacing_m + 0.15
+        self._rows = [share for share in ROWS if share * out_m <= max(reach_m, out_m)]
+
+    def points(self, chosen: Sequence[Ints]) -> Points:
+        """Return the points of some candidates, which are given by row."""
+        return np.concatenate([*map(self._points, self._rows, chosen)])
+
+    def choose(self) -> list[Ints]:
+        """Return the chosen candidates of each row."""
+        return self._choose([np.arange(len(self._anchors))] * len(self._rows))
+
+    def choose_after(self, earlier: Sequence[Ints], edit: Edit) -> list[Ints]:
+        """Return the same as `choose`, from the choice for an earlier version of the level.
+
+        A candidate far from the edit stays out unless a spot that kept it out is lost. So all
+        candidates near the edit are tried, with the earlier spots around them, and the area grows
+        until it includes the surroundings of each lost spot.
+        """
+        kept = [row[row >= 0] for row in map(self._renumbering(edit).take, earlier)]
+        owners = np.concatenate((self._pieces.middles, self._pieces.dead_ends))
+        far_m = max(self._rows) * self._out_m + self._pieces.half_m
+        is_tried = edit.lanes.reach(owners, 2 * far_m + APART_M)
+        is_tried |= edit.solids.reach(owners, 2 * far_m + APART_M + ROOM_M)
+        for _ in range(MOST_ROUNDS):
+            if is_tried.mean() > 0.5:
+                break
+            is_near = self._spread(Discs(owners[is_tried]).reach(owners, 2 * far_m + APART_M))
+            tried, near = np.flatnonzero(self._spread(is_tried)), [x[is_near[x]] for x in kept]
+            chosen = self._choose([np.union1d(tried, row) for row in near])
+            lost = Discs(self.points([*map(np.setdiff1d, near, chosen)]))
+            is_needed = lost.reach(owners, far_m + APART_M)
+            if is_tried[is_needed].all():
+                return [np.union1d(x[~is_near[x]], y) for x, y in zip(kept, chosen, strict=True)]
+            is_tried |= lost.reach(owners, 2 * far_m + APART_M)
+        return self.choose()
+
+    def _spread(self, by_owner: NDArray[np.bool_]) -> NDArray[np.bool_]:
+        """From a flag for each piece and dead end to one for each of their candidates."""
+        of_pieces, of_ends = np.split(by_owner, [len(self._pieces.ends)])
+        return np.append(np.tile(of_pieces, 2 * len(ANCHORS)), of_ends.repeat(DIRECTIONS))
+
+    def _renumbering(self, edit: Edit) -> Ints:
+        """The new number of each earlier candidate, or -1."""
+        count, slots, ends = len(self._pieces.ends), 2 * len(ANCHORS), edit.dead_ends[:, None]
+        beside = np.where(edit.pieces < 0, -1, edit.pieces + count * np.arange(slots)[:, None])
+        around = np.where(ends < 0, -1, count * slots + DIRECTIONS * ends + np.arange(DIRECTIONS))
+        return np.append(beside, around)
+
+    def _points(self, share: float, numbers: Ints) -> Points:
+        return rounded(self._anchors[numbers] + share * self._out_m * self._sides[numbers])
+
+    def _choose(self, candidates: Sequence[Ints]) -> list[Ints]:
+        chosen, taken = [], np.zeros(0, np.complex128)
+        for share, numbers in zip(self._rows, candidates, strict=True):
+            points, tree = self._points(share, numbers), scipy.spatial.KDTree(as_xy(taken))
+            metres, _ = tree.query(as_xy(points), distance_upper_bound=APART_M + 0.01)
+            kept = np.flatnonzero(metres >= APART_M)
+            kept = kept[self._room(points[kept]) >= ROOM_M]
+            least_m = (1.0 if share >= 0.9 else 0.5) * self._spacing_m + 0.01
+            unique, inverse = np.unique(points[kept], return_inverse=True)
+            kept = kept[self._pieces.are_away(unique, least_m)[inverse]]
+            anchors, probes = self._anchors[numbers[kept]], probes_for(share * self._out_m)
+            kept = kept[least_along(self._room, anchors, points[kept], probes) >= 0.3]
+            kept = kept[list(_thinned(points[kept]))]
+            chosen.append(numbers[kept])
+            taken = np.append(taken, points[kept])
+        return chosen
 
 
-def _thinned(points: Points) -> Iterator[complex]:
-    """Each point that is not too near to one that was kept before it."""
+def _thinned(points: Points) -> Iterator[int]:
+    """The index of each point that is not too near to one that was kept before it."""
     tree, is_out = scipy.spatial.KDTree(as_xy(points)), np.zeros(len(points), dtype=np.bool_)
     for number, point in enumerate(points.tolist()):
         if not is_out[number]:
-            yield point
+            yield number
             is_out[tree.query_ball_point((point.real, point.imag), APART_M)] = True

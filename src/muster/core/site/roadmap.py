@@ -68,6 +68,17 @@ class Roadmap:
         self.access_m = access_m
         self.rules = rules
         self.is_clear = is_clear
+        self._begin()
+
+    def renewed(self) -> Roadmap:
+        """A roadmap of the same world with all lanes open, which another thread may use."""
+        twin = self.copy()
+        twin._begin()
+        return twin
+
+    def _begin(self) -> None:
+        """Set all that changes with use."""
+        graph, access_m, is_clear = self._graph, self.access_m, self.is_clear
         self.conditions = RouteConditions()
         self.version = 0
         """Grows whenever distances may have changed."""

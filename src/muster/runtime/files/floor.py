@@ -16,10 +16,12 @@ from typing import Protocol
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.floor.edits import Discs
 from muster.core.floor.kernels import solids
 from muster.core.kernel import runs_compiled
 from muster.core.types import Pose2D
 from muster.runtime.files.occupancy import DistanceField, distance_field
+from muster.runtime.files.rectangles import distances, least_distances
 from muster.runtime.files.site_entries import Box, OccupancyMap, Wall
 
 Array = NDArray[np.float64]
@@ -30,9 +32,6 @@ sway of its gait."""
 SAMPLE_M = 0.1
 """[m] between the points at which a line is probed."""
 MAP_OBSTACLE = 'an obstacle on the map'
-FEW_PAIRS, BATCH_PAIRS = 2000, 16_000
-"""Pairs of a point and a rectangle that are measured without first discarding far rectangles, and
-without dividing the points."""
 KERNEL_PAIRS = 100_000
 """Pairs of a point and a rectangle up to which the kernel, which measures all, is used."""
 BATCH_POINTS = 500_000
@@ -129,14 +128,23 @@ class Floor:
             is_hidden |= self.line_clearance(starts, ends, SAMPLE_M / 2) <= 0.0
         return is_hidden
 
+    def changes_since(self, earlier: Floor) -> Discs | None:
+        """Discs around the solids that only one of two floors has; None if more differs."""
+        if self._maps != earlier._maps or not np.array_equal(self._bounds, earlier._bounds):
+            return None
+        old, new = ({*map(tuple, one._rectangles.T.tolist())} for one in (earlier, self))
+        x, y, half_x, half_y, _, _ = np.array([*old ^ new]).reshape(-1, 6).T
+        radius_m = float(np.hypot(half_x, half_y).max(initial=0.0))
+        return Discs(x + 1j * y, radius_m) if np.isfinite(x + y + radius_m).all() else None
+
     def _nearest(self, points: Array, within_m: float) -> str:
         """The name of the solid nearest to any of the points, if it is nearer than a distance."""
         name = ''
         if self._names:
-            distances = _clearances(points, self._rectangles, NO_BOUNDS)
-            if (least_m := float(distances.min())) < within_m:
+            metres = _clearances(points, self._rectangles, NO_BOUNDS)
+            if (least_m := float(metres.min())) < within_m:
                 within_m = least_m
-                nearest = _distances(points[distances == within_m], self._rectangles)
+                nearest = distances(points[metres == within_m], self._rectangles)
                 name = self._names[int(nearest.min(axis=0).argmin())]
         if self._maps and self._map_clearance(points).min() < within_m:
             return MAP_OBSTACLE
@@ -207,7 +215,7 @@ def _clearances(points: Array, rectangles: Array, bounds: Array) -> Array:
         found = np.empty(len(points))
         solids.clearances.compiled(_for_kernel(points), rectangles, bounds, found)
         return found
-    least = _least_distances(points, rectangles) if rectangles.size else None
+    least = least_distances(points, rectangles) if rectangles.size else None
     if bounds is NO_BOUNDS and least is not None:
         return least
     edges = np.minimum(points - bounds[:2], bounds[2:] - points)
@@ -230,40 +238,3 @@ def _are_hidden(starts: Array, ends: Array, rectangles: Array) -> NDArray[np.boo
     hits &= np.abs(dy * cos - dx * sin) < half_y + across
     hits &= np.abs(dx * hy - dy * hx) < half_x * across + half_y * along
     return np.asarray(hits.any(axis=1))
-
-
-def _least_distances(points: Array, rectangles: Array) -> Array:
-    """(points,) signed distance to the nearest rectangle.
-
-    A signed distance changes no faster than the point moves. So a rectangle cannot be the nearest
-    to any point if, from the middle of the points, it is farther than the nearest one by more than
-    their diameter. The points are halved until few rectangles remain; the result is exact.
-    """
-    if len(points) > 1 and len(points) * rectangles.shape[1] > FEW_PAIRS:
-        x, y = points.T
-        low, high = np.array([x.min(), y.min()]), np.array([x.max(), y.max()])
-        diameter = math.hypot(*(high - low))
-        if math.isfinite(diameter):
-            middle = (low + high) / 2
-            apart = _distances(middle[np.newaxis], rectangles)[0]
-            rectangles = rectangles[:, ~(apart > apart.min() + diameter + 1e-6)]
-            count = rectangles.shape[1]
-            if count > 2 and len(points) * count > BATCH_PAIRS and diameter > SAMPLE_M:
-                axis = int((high - low).argmax())
-                is_low = points[:, axis] <= middle[axis]
-                if not is_low.all():
-                    least = np.empty(len(points))
-                    for half in (is_low, ~is_low):
-                        least[half] = _least_distances(points[half], rectangles)
-                    return least
-    return np.asarray(_distances(points, rectangles).min(axis=1))
-
-
-def _distances(points: Array, rectangles: Array) -> Array:
-    """(points, rectangles)"""
-    x, y, half_x, half_y, cos, sin = rectangles
-    dx, dy = points[:, :1] - x, points[:, 1:] - y
-    along = np.abs(dx * cos + dy * sin) - half_x
-    across = np.abs(dy * cos - dx * sin) - half_y
-    outside = np.hypot(np.maximum(along, 0.0), np.maximum(across, 0.0))
-    return np.asarray(outside + np.minimum(np.maximum(along, across), 0.0))

@@ -15,7 +15,7 @@ import zlib
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any, Literal
+from typing import Any, ClassVar, Literal
 
 import numpy as np
 from pydantic import (
@@ -51,6 +51,7 @@ from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Angle
 from muster.runtime.rulebook import rulebook_of
 
+_ENCODER = json.JSONEncoder(sort_keys=True, default=str)
 MOST_KG = 4.0
 """That one robot carries."""
 LEAST_LENGTH_M = 1.6
@@ -280,6 +281,8 @@ class Stairs(Strict):
 class World(Strict):
     """A world file."""
 
+    is_self_contained: ClassVar[bool] = True
+
     name: str
     bounds: tuple[float, float, float, float]
     """x_min, y_min, x_max, y_max of the floor."""
@@ -360,15 +363,20 @@ class World(Strict):
 
     def roadmap(self) -> Roadmap:
         """A new router for this world, with all lanes open."""
-        rules = replace(self._rules(), delays=self._delays)
-        rules = replace(rules, local=rulebook_of(self, rules, partial(_clearance, self)))
-        return Roadmap(
-            self._poses(), self.lanes, self.access_m, rules=rules, is_clear=self.is_clear
-        )
+        roadmap = next((one for world, one in _roadmaps if world is self), None)
+        if roadmap is None:
+            rules = replace(self._rules(), delays=self._delays)
+            rules = replace(rules, local=rulebook_of(self, rules, partial(_clearance, self)))
+            roadmap = Roadmap(
+                self._poses(), self.lanes, self.access_m, rules=rules, is_clear=self.is_clear
+            )
+            _roadmaps[:] = [(self, roadmap), *_roadmaps[:1]]
+        return roadmap.renewed()
 
     def take_delays(self, delays: dict[tuple[str, str], float]) -> None:
         """Have later roadmaps count what a team's rule for people costs [s/m] on some lanes."""
         self._delays = delays
+        _roadmaps.clear()
 
     def one_at_a_time(self) -> Zones:
         """Parts of the roadmap with room for one robot, lifts among them."""
@@ -457,7 +465,7 @@ class World(Strict):
         for name in sorted(sections):
             section = given.get(name, ())
             entries = section.items() if isinstance(section, dict) else section
-            texts = sorted(json.dumps(one, sort_keys=True, default=str) for one in entries)
+            texts = sorted(map(_ENCODER.encode, entries))
             digests[name] = zlib.crc32(''.join(texts).encode())
         return digests
 
@@ -469,6 +477,10 @@ class World(Strict):
     def docks(self) -> tuple[str, ...]:
         """Places where robots can charge, by name."""
         return tuple(sorted(name for name, place in self.places.items() if place.kind == DOCK))
+
+
+_roadmaps: list[tuple[World, Roadmap]] = []
+"""Of the last two worlds. A robot needs several roadmaps, which share all that never changes."""
 
 
 def _clearance(world: World, level: str, points: Points) -> Floats:

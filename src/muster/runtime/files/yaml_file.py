@@ -55,6 +55,11 @@ def _collector_paused() -> Iterator[None]:
 
 Model = TypeVar('Model', bound=BaseModel)
 
+LARGE_CHARACTERS = 20_000
+_recent: list[tuple[str, BaseModel]] = []
+"""The last two large texts that were read without a warning, for models that state
+`is_self_contained`. A check reads a site several times, and an edit needs the version before."""
+
 
 @_collector_paused()
 def read_yaml(path: Path, model: type[Model]) -> Model:
@@ -68,7 +73,10 @@ def read_yaml(path: Path, model: type[Model]) -> Model:
     """
     notes = Notes()
     try:
-        document = _parse(path)
+        text = _text_of(path)
+        if isinstance(known := next((x for was, x in _recent if was == text), None), model):
+            return known.model_copy()
+        document = _parse(text)
         if problem := wrong_kind(document.value, model):
             raise ConfigurationError(problem)
         given = typed(_without_version(document.value), model, notes)
@@ -92,6 +100,12 @@ def read_yaml(path: Path, model: type[Model]) -> Model:
         raise ConfigurationError('\n'.join([*_listed(path, repeated, ''), *lines]))
     for line in _listed(path, _sentences(notes.warnings), document.text):
         warn(line)
+    if (
+        len(text) > LARGE_CHARACTERS
+        and getattr(model, 'is_self_contained', False)
+        and not notes.warnings
+    ):
+        _recent[:] = [(text, result.model_copy()), *_recent[:1]]
     return result
 
 
@@ -113,13 +127,17 @@ def with_lines(path: Path, messages: Iterable[str]) -> list[str]:
     """Messages about a file that was read, each with the file's name and its line."""
     messages = list(messages)
     try:
-        return _listed(path, messages, _parse(path).text if messages else '')
+        return _listed(path, messages, _parse(_text_of(path)).text if messages else '')
     except ConfigurationError:  # it has changed since
         return _listed(path, messages, '')
 
 
-def _parse(path: Path) -> Document:
-    document = parse_yaml(decode(read_bytes(path), str(path)))
+def _text_of(path: Path) -> str:
+    return decode(read_bytes(path), str(path))
+
+
+def _parse(text: str) -> Document:
+    document = parse_yaml(text)
     for name, most in MAX_ITEMS.items() if isinstance(document.value, dict) else ():
         items = document.value.get(name)
         if isinstance(items, (list, dict)) and len(items) > most:

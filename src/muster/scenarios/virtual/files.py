@@ -36,6 +36,7 @@ class VirtualFiles:
         """Both are by hash."""
         self._run = run
         self._stage = stage
+        self._copy: tuple[World, World] | None = None
         self._first = self.add(*stage.site_file(), *run.robots)
         self._worlds = run.worlds
         self._worlds[self._first.sha256] = stage.world
@@ -75,9 +76,15 @@ class VirtualFiles:
             self._worlds[file.sha256] = world
             if (world.one_way, world.places) != (stage.world.one_way, stage.world.places):
                 self._run.traffic.routes = None  # this checker knows only the first version
-            spare = self._run.terrain.world.parcels[len(stage.world.parcels) :]
-            anywhere = {'place': next(iter(world.places))}
-            spare = tuple(one.model_copy(update=anywhere) for one in spare)
             self._run.terrain.parcels.places |= {x: world.pose_of(x) for x in world.places}
-            site = replace(site, world=world.model_copy(update={'parcels': world.parcels + spare}))
+            site = replace(site, world=self._with_spare_parcels(world))
         self._run.robots[robot].prepared(site)
+
+    def _with_spare_parcels(self, world: World) -> World:
+        """All robots get the same copy, so that they share what is derived from it."""
+        spare = self._run.terrain.world.parcels[len(self._stage.world.parcels) :]
+        if self._copy is None or self._copy[0] is not world:
+            anywhere = {'place': next(iter(world.places))}
+            parcels = world.parcels + tuple(one.model_copy(update=anywhere) for one in spare)
+            self._copy = world, world.model_copy(update={'parcels': parcels})
+        return self._copy[1]
