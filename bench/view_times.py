@@ -45,17 +45,18 @@ def view_figures(
     open_page: Callable[[str], Any], world: World, archived: int, waiting: int, rounds: int
 ) -> dict[str, float]:
     """[ms] at best, for each tab and for loading the page, and the worst ratio of a tab."""
-    empty = _times(open_page, world, 0, 0, rounds)
-    full = _times(open_page, world, archived, waiting, rounds)
+    empty = view_times(open_page, world, 0, 0, rounds)
+    full = view_times(open_page, world, archived, waiting, rounds)
     figures = {'view_vs_empty': max(full[x] / empty[x] for x in full if x != 'load')}
     for name, ms in full.items():
         figures |= {f'view_{name}_ms': ms, f'view_{name}_ms_empty': empty[name]}
     return figures
 
 
-def _times(
+def view_times(
     open_page: Callable[[str], Any], world: World, archived: int, waiting: int, rounds: int
 ) -> dict[str, float]:
+    """[ms] at best, for each tab and for loading the page."""
     model, _ = read_team(find_config('warehouse', 'teams'))
     team = InventedTeam(world, open_tasks=waiting, old_tasks=min(archived, 500))
     team.now = 1.8e9

@@ -53,6 +53,12 @@ SHORT_RUNS = (
         REAL_TIME,
     ),
     short_run(
+        'breadth',
+        '--quick --domain {domain} --only orders site history feed --sizes 100',
+        '',
+        ('estop_url_vs_version', 'tasks_url_vs_version'),
+    ),
+    short_run(
         'campaign',
         f'--quick --against {ROOT} --only speed dask',
         'bench.QUICK_SEEDS, bench.QUICK_WORK_S = 2, 5.0',
