@@ -14,6 +14,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from muster.client.incidents import Incident, incidents_of
+from muster.core.stops.table import NO_STOPS
+from muster.core.types import Pose2D, separation
 from muster.dashboard.banners import banners_of
 from muster.scenarios.checks import causes
 from muster.scenarios.checks.finding import FALSE_ALERT, SILENT_STALL
@@ -35,6 +37,7 @@ FAMILIES = {
     'defective': (Fact.DEFECTIVE, Fact.INPUT_FAILED),
     'displaced': (Fact.DISPLACED,),
     'paused': (Fact.PAUSED,),
+    'taken': (Fact.TAKEN,),
     'sent_home': (Fact.SENT_HOME,),
     'shut_down': (Fact.SHUT_DOWN,),
     'evacuating': (Fact.EVACUATING,),
@@ -57,6 +60,8 @@ CLAIMS = {
     'broker_disconnected': ('broker',),
 }
 """An incident with such a cause is false unless one of these holds of its subject."""
+OF_THE_POSE = ('pose_doubted', 'off_roadmap', 'drifted')
+"""These stand for a displacement if there was one, even if the robot was also switched off."""
 _OF_THE_TEAM = {
     causes.PAUSE: 'team_paused',
     causes.EVACUATION: 'evacuating',
@@ -99,6 +104,7 @@ class JudgedShift(ShiftRun):
         self._all: list[Cause] = []
         self._newest: dict[Key, Cause] = {}
         self._shown: dict[str, Cause | None] = {}
+        self._people: dict[str, Pose2D] = {}
         self._heard_at: dict[Key, float] = {}
         """When the team heard of each state that needs a banner; nan once that has been shown."""
         self.team.agenda.after(LOOK_S, self._look_at_banners)
@@ -126,7 +132,7 @@ class JudgedShift(ShiftRun):
         self._link.observer.look()
         before, self._shown = self._shown, {}
         for one in incidents_of(self._link.observer):
-            cause = self._shown[one.id] = before.get(one.id) or self._cause_of(one)
+            cause = self._shown[one.id] = before.get(one.id) or self._origin(self._cause_of(one))
             text = f'{one.id} at {self._truth.now:.0f} s'
             if one.id not in before:
                 self._verdict.incidents += 1
@@ -149,8 +155,14 @@ class JudgedShift(ShiftRun):
         if all(truth.holds(name, Fact.CUT_OFF, Fact.SILENT) for name in truth.run.robots):
             yield 'no_majority', ''
         running = [x for x in truth.bodies if not truth.holds(x, Fact.SILENT, Fact.DISMISSED)]
-        if running and all(truth.holds(name, Fact.STOPPED) for name in running):
+        stopped = [name for name in running if truth.holds(name, Fact.STOPPED)]
+        stops = truth.ledger.duty.stops or NO_STOPS
+        is_held = any(stops.holds(x) and x not in stops.held_by_name() for x in stopped)
+        if is_held or (running and stopped == running):
             yield 'team_stopped', ''
+        people = truth.run.terrain.people
+        yield from (('person', x) for x, at in people.items() if self._people.get(x) == at)
+        self._people = dict(people)
 
     def _can_be_told(self, key: Key) -> bool:
         """Return whether a robot's trouble needs a person even if it holds no work up."""
@@ -174,10 +186,16 @@ class JudgedShift(ShiftRun):
     def _recent(self, kind: str, subject: str) -> Cause | None:
         cause, within_s = self._newest.get((kind, subject)), STALE_S
         within_s = UNSEEN_S if kind == 'broken' else within_s
-        if cause is None or self._truth.now - cause.seen_at > within_s:
-            return None
-        is_of_all = kind == 'stopped' and (everybody := self._newest.get(('team_stopped', '')))
-        return everybody if is_of_all and cause.began <= everybody.began else cause
+        return None if cause is None or self._truth.now - cause.seen_at > within_s else cause
+
+    def _origin(self, cause: Cause | None) -> Cause | None:
+        """Return the stop of all for a stop that is part of it. One by name outlasts that."""
+        everybody = self._newest.get(('team_stopped', ''))
+        if cause is None or everybody is None or cause.key[0] != 'stopped':
+            return cause
+        is_named = cause.key[1] in (self._truth.ledger.duty.stops or NO_STOPS).held_by_name()
+        is_left = is_named and cause.seen_at > everybody.seen_at
+        return cause if is_left or cause.began > everybody.began else everybody
 
     def _cause_of(self, incident: Incident) -> Cause | None:
         """Return the true cause for which an incident stands; None if it is false."""
@@ -190,7 +208,13 @@ class JudgedShift(ShiftRun):
             return self._note(('battery', subject), UNSEEN_S)
         if incident.cause == 'unfit' and (defect := self._recent('defective', subject)):
             return defect  # It may also have been cut off lately, which makes nobody unfit.
+        if incident.cause in OF_THE_POSE and (moved := self._recent('displaced', subject)):
+            return moved
+        if incident.cause == 'outcome_unknown' and (task := self._truth.tasks.get(subject)):
+            return self._note(('outcome', f'{subject} attempt {task.attempt}'), UNSEEN_S)
         chain = [incident.subject]
+        if incident.subject_kind == 'obstacle':  # It may be known only from the robots before it.
+            chain += (x.subject for x in incident.alerts if incident.subject in x.involved)
         for one in incident.alerts:
             if one.subject == incident.subject:
                 chain += sorted(self.referee.alerts.subjects_of(one.code, one.subject) - {*chain})
@@ -205,7 +229,17 @@ class JudgedShift(ShiftRun):
             return None
         # The referee of the shift checks the facts of such alerts, and finds the false ones.
         things = (x for x in chain if x.startswith((causes.CRATES, causes.PERSON)))
-        return self._note(('other', next(things, incident.subject)), UNSEEN_S)
+        thing = next(things, incident.subject)
+        person = self._person_at(subject) if thing == causes.PERSON else None
+        return person or self._note(('other', thing), UNSEEN_S)
+
+    def _person_at(self, robot: str) -> Cause | None:
+        """Return the stay of the nearest person who stands. It ends when they walk on."""
+        if (track := self._truth.tracks.get(robot)) is None:
+            return None
+        gaps = sorted((separation(at, track.pose), name) for name, at in self._people.items())
+        stays = (self._recent('person', name) for metres, name in gaps if metres < causes.SENSED_M)
+        return next(filter(None, stays), None)
 
     def _look_at_banners(self) -> None:
         run, now = self.team, self.team.agenda.now
