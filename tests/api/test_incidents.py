@@ -5,6 +5,7 @@
 
 import json
 
+import msgspec
 import pytest
 from click.testing import CliRunner
 from tests.dashboard.known_team import known
@@ -17,7 +18,7 @@ from muster.client import Client
 from muster.client.incidents import incidents_of, place_of
 from muster.client.team_state import alert_of
 from muster.client.transport import Alert
-from muster.core.alerts import Episode, alert_id
+from muster.core.alerts import Cause, Condition, Episode, Facts, OpenAlert, Subject, alert_id
 from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
 from muster.core.catalogue.incidents import ALTERNATIVES, INHIBITIONS, KINDS, STATES
 from muster.core.coordinator.base.effects import Warn
@@ -26,8 +27,11 @@ from muster.core.floor.messages import FailingTask
 from muster.core.operations.table import OPERATIONS
 from muster.core.progress.alerts import about_failures
 from muster.core.remedies import Remedy
+from muster.core.stops.requests import FOR_ALL
+from muster.core.stops.table import OpenStop
 from muster.core.types import HelpRequest, Pose2D
 from muster.core.waits import Wait, WaitKind
+from muster.invariants.record import Record
 from muster.runtime.brake import STOPPED
 from muster.runtime.site_listing import PlaceRecord
 
@@ -103,8 +107,9 @@ def test_no_leader_is_the_view_of_one_robot_only_while_the_team_has_one():
     (view,) = incidents([NO_LEADER], known(team(), {x: robot(x) for x in ('r2', 'r3')}))
     assert (view.id, view.view_of) == ('silent:r1', 'r1')
     alerts = [NO_LEADER, alert('robot_down', 'r2')]
-    (fact,) = incidents(alerts, known(team(['r2']), is_led=False))
-    assert (fact.id, fact.view_of) == ('no_leader:team', '')
+    fact, earlier = incidents(alerts, known(team(['r2']), is_led=False))
+    assert (fact.id, fact.view_of, fact.alerts) == ('no_leader:team', '', (NO_LEADER,))
+    assert (earlier.id, earlier.is_stale) == ('silent:r2', True)
 
 
 def test_two_causes_stay_apart_and_a_fall_comes_first():
@@ -116,21 +121,23 @@ def test_two_causes_stay_apart_and_a_fall_comes_first():
 
 
 def test_an_alert_that_outlasts_a_fall_is_no_new_incident():
-    get_up = Remedy('Let r1 get up', 'get_up', {'robot': 'r1'})
-    (found,) = incidents([alert('floor_blocked', 'r1', remedies=(get_up,))], known(team()))
+    (found,) = incidents([alert('floor_blocked', 'r1', condition='fallen')], known(team()))
     assert found.id == 'fallen:r1'
 
 
-def test_an_alert_that_outlasts_a_repair_is_no_new_incident():
+@pytest.mark.parametrize('code', ['robot_down', 'floor_blocked', 'tasks_blocked'])
+def test_an_alert_that_outlasts_a_repair_is_no_new_incident(code):
     states = known(team(r1='sensor dropout')), known(team())
-    ids = [[x.id for x in incidents([alert('robot_down', 'r1')], one)] for one in states]
+    ids = [
+        [x.id for x in incidents([alert(code, 'r1', condition='unfit')], one)] for one in states
+    ]
     assert ids == [['unfit:r1'], ['unfit:r1']]
 
 
 def test_robots_that_are_stuck_at_a_door_are_one_incident_from_the_start():
-    own = {'wait': Wait(WaitKind.DOOR, 'gate'), 'pose': Pose2D(1.0, 0.0)}
-    state = known(team(), {x: robot(x, **own) for x in ('r1', 'r2')})
-    stuck = [alert('robot_stuck', x, advice='check the door') for x in ('r1', 'r2')]
+    state = known(team(), {x: robot(x, pose=Pose2D(1.0, 0.0)) for x in ('r1', 'r2')})
+    facts = {'condition': 'waiting', 'wait': Wait(WaitKind.DOOR, 'gate')}
+    stuck = [alert('robot_stuck', x, advice='check the door', **facts) for x in ('r1', 'r2')]
     (early,) = incidents(stuck, state, PLACES)
     (late,) = incidents([*stuck, alert('floor_blocked', 'gate', kind='door')], state, PLACES)
     assert early.id == late.id == 'floor_blocked:gate'
@@ -138,8 +145,7 @@ def test_robots_that_are_stuck_at_a_door_are_one_incident_from_the_start():
 
 
 def test_an_alert_that_outlasts_a_stop_does_not_show_the_team_as_stopped():
-    release = (Remedy('Release r1', 'release_estop', {'robot': 'r1'}),)
-    old = alert('tasks_blocked', 'r1', remedies=release)
+    old = alert('tasks_blocked', 'r1', condition='stopped')
     (found,) = incidents([old], known(team(r2=STOPPED, r3=STOPPED)))
     assert (found.id, found.is_stale) == ('stopped:r1', True)
     (found,) = incidents([old], known(team(r1=STOPPED)))
@@ -148,7 +154,8 @@ def test_an_alert_that_outlasts_a_stop_does_not_show_the_team_as_stopped():
 
 def test_a_robot_that_has_left_is_one_incident_whoever_tells_of_it():
     clear = (Remedy('I have carried r9 away', 'clear_floor', {'robot': 'r9'}),)
-    down, blocks = (alert(x, 'r9', remedies=clear) for x in ('robot_down', 'floor_blocked'))
+    facts = {'condition': 'has_left', 'remedies': clear}
+    down, blocks = (alert(x, 'r9', **facts) for x in ('robot_down', 'floor_blocked'))
     for alerts in ([down], [blocks], [blocks, alert('left_team', 'r9')]):
         (found,) = incidents(alerts, known(team()))
         assert (found.id, found.priority) == ('left_team:r9', 'high')
@@ -170,7 +177,9 @@ def test_an_alert_that_is_only_a_sentence_has_its_advice_too():
 def test_a_stuck_robot_stays_one_incident_when_it_blocks_others():
     remedies = (Remedy('Take t back', 'take_back', {'task_id': 't'}),)
     for code in ('robot_stuck', 'floor_blocked'):
-        (found,) = incidents([alert(code, 'r1', remedies=remedies)], known(team()))
+        (found,) = incidents(
+            [alert(code, 'r1', remedies=remedies, condition='waiting')], known(team())
+        )
         assert (found.id, found.remedies) == ('robot_stuck:r1', remedies)
 
 
@@ -254,3 +263,79 @@ def test_a_task_that_no_stopped_robot_takes_is_part_of_the_stop():
     untaken = alert('tasks_blocked', 'task_0002', kind='task')
     (found,) = incidents([untaken], known(team(**stopped)))
     assert (found.cause, found.alerts) == ('team_stopped', (untaken,))
+
+
+OF_ALL = OpenStop(f'alice/1{FOR_ALL}', ('r1', 'r2', 'r3'), is_for_all=True)
+
+
+def test_a_stop_of_all_stays_one_incident_while_robots_are_released_by_name():
+    controls = Controls(stops=(msgspec.structs.replace(OF_ALL, released=('r1',)),))
+    state = known(team(r2=STOPPED, r3=STOPPED), controls=controls)
+    (quiet,) = incidents([], state)
+    assert (quiet.id, quiet.title) == ('team_stopped:team', 'A stop of all holds r2, r3')
+    held = [alert('evacuation_incomplete', x) for x in ('r2', 'r3')]
+    found, other = incidents([*held, alert('tasks_blocked', 'spill', kind='area')], state)
+    assert (found.id, found.priority, found.alerts) == (quiet.id, 'critical', tuple(held))
+    assert other.id == 'tasks_blocked:spill'
+
+
+def test_a_stop_of_all_claims_nothing_of_a_silent_robot():
+    state = known(team(['r1'], r2=STOPPED, r3=STOPPED), controls=Controls(stops=(OF_ALL,)))
+    (found,) = incidents([], state)
+    assert found.title == 'A stop of all holds r2, r3' and 'r1' in found.detail
+
+
+def test_a_robot_that_is_also_stopped_by_name_needs_its_own_release():
+    controls = Controls(stops=(OF_ALL, OpenStop('bob/2', ('r2',))))
+    state = known(team(r2=STOPPED, r3=STOPPED), controls=controls)
+    found = incidents([alert('tasks_blocked', 'r2', condition='stopped')], state)
+    assert {x.id for x in found} == {'team_stopped:team', 'stopped:r2'}
+
+
+def test_alerts_that_outlast_a_stop_of_all_are_no_new_incidents():
+    state, data = known(team()), {'request_id': OF_ALL.request_id}
+    for name in ('r1', 'r2'):
+        state.hear_event(Record(at=1.0, steady=0.0, kind='robot_stopped', subject=name, data=data))
+    old = [alert('tasks_blocked', x, condition='stopped') for x in ('r1', 'r2')]
+    for alerts in (old, old[1:]):
+        assert [(x.id, x.is_stale) for x in incidents(alerts, state)] == [
+            ('team_stopped:team', True)
+        ]
+    assert incidents([], state) == ()
+
+
+def test_a_robot_that_never_reported_stays_one_incident_when_it_is_switched_on():
+    for state in (known(team(['r1'])), known(team())):
+        (found,) = incidents([alert('member_unheard', 'r1')], state)
+        assert found.id == 'member_unheard:r1'
+
+
+@pytest.mark.parametrize('code', ['robot_stuck', 'floor_blocked'])
+def test_a_robot_that_is_stuck_at_an_obstacle_is_one_incident_from_the_start(code):
+    name, wait = 'an obstacle near pharmacy', Wait(WaitKind.OBSTACLE)
+    stuck = alert(code, 'r1', condition='waiting', wait=wait, involved=(name,))
+    barrier = alert('floor_blocked', name, kind='obstacle')
+    for alerts in ([stuck], [stuck, barrier], [barrier]):
+        assert [x.id for x in incidents(alerts, known(team()))] == [barrier.id]
+
+
+def test_tasks_that_are_refused_for_the_same_reasons_are_one_incident():
+    reasons = {'task_0001': 'r1 is flat', 'task_0002': 'r1 is flat', 'task_0003': 'too heavy'}
+    alerts = [
+        alert('tasks_blocked', task, kind='task', wait=Wait(WaitKind.ROBOT, detail=why))
+        for task, why in reasons.items()
+    ]
+    assert [x.alerts for x in incidents(alerts, known(team()))] == [
+        tuple(alerts[:2]),
+        (alerts[2],),
+    ]
+
+
+def test_the_facts_of_an_alert_reach_a_client_in_fields_that_release_0_7_ignores():
+    facts = Facts(Condition.WAITING, Wait(WaitKind.DOOR, 'gate'))
+    cause = Cause(Subject('robot', 'r1'), 'it stands', facts=facts)
+    (raised,) = Warn.about('robot_stuck', [cause]).alerts('r3', 5.0)
+    sent = msgspec.json.encode(raised)
+    found = alert_of(msgspec.json.decode(sent, type=OpenAlert), Controls())
+    assert (found.condition, found.wait) == ('waiting', facts.wait)
+    assert 'facts' not in json.loads(sent)['cause']

@@ -20,6 +20,7 @@ def test_nobody_is_sent_after_a_silent_robot(tmp_path, senses):
         team.run(45)
         assert set(team.offline_s) == {'r1'} and team.fastest < 0.05
         assert 'middle' in team.alerts('dead_spot')[0].text
+        assert team.alerts('dead_spot')[0].involved == ('r1',)
         team.finish(team.client.submit('go_to', ['south']))
 
 
@@ -32,7 +33,8 @@ def test_a_robot_retreats_slowly_and_the_spot_is_closed(tmp_path, squads, leads)
         team.run(35)
         assert set(team.offline_s) == {robot} and team.offline_s[robot] < 15
         assert 0.1 < team.fastest < 0.33
-        assert len(team.alerts('dead_spot')) == 1
+        (spot,) = team.alerts('dead_spot')
+        assert not spot.involved, 'it is no part of a later silence of that robot'
 
 
 @pytest.mark.slow

@@ -11,20 +11,29 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Protocol, runtime_checkable
 
 import msgspec
 
-from muster.client.team_state import TeamState
+from muster.client.team_state import STOP, TeamState
 from muster.client.transport import Alert, Transport, missing_voters
-from muster.core.alerts import NEEDS_HELP, NO_LEADER, OF_THE_LEADER, TEAM, Episode, alert_id
+from muster.core.alerts import (
+    MOST_NAMED,
+    NEEDS_HELP,
+    NO_LEADER,
+    OF_THE_LEADER,
+    TEAM,
+    Episode,
+    alert_id,
+)
 from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
 from muster.core.catalogue.incidents import (
     ALTERNATIVES,
     AT_ONCE,
     INHIBITIONS,
     KINDS,
+    PARTLY_STOPPED,
     PRIORITIES,
     SILENT_AFTER_FALL,
     STANDS,
@@ -34,8 +43,9 @@ from muster.core.catalogue.incidents import (
 from muster.core.floor.messages import Immobility
 from muster.core.progress.alerts import BARRIER_KINDS, advice_for
 from muster.core.remedies import Remedy
+from muster.core.stops.requests import FOR_ALL
 from muster.core.types import FALLEN, WITNESS, Pose2D, RobotId, separation
-from muster.core.waits import LANE_MARK, WaitKind
+from muster.core.waits import LANE_MARK, Wait, WaitKind
 from muster.runtime.brake import STOPPED
 from muster.runtime.site_listing import PlaceRecord
 
@@ -44,7 +54,12 @@ AT_PLACE_M = 2.0
 SAME_PLACE_M = 4.0
 """[m] within which a robot is held up by an obstacle."""
 _UNLABELLED = 'waypoint'
-_PASSAGES = (WaitKind.DOOR, WaitKind.LIFT)
+_STATED = {
+    **{one: one for one in (FALLEN, 'silent', 'stopped', 'unfit', 'paused')},
+    **dict.fromkeys(('waiting', 'stalled'), 'robot_stuck'),
+    'has_left': 'left_team',
+}
+"""The cause of an incident, by the condition that an alert ascribes to a robot."""
 _BUTTONS = {
     FALLEN: ('Let {name} get up', 'get_up'),
     'stopped': ('Release {name}', 'release_estop'),
@@ -100,6 +115,8 @@ class _Sign:
     is_ending: bool = False
     """Only an alert still tells of this state, and newer reports do not."""
     known_from: Alert | None = None
+    held: frozenset[RobotId] = frozenset()
+    """The robots that a stop of all holds, unless that is all of them."""
 
 
 class Incidents(msgspec.Struct, frozen=True):
@@ -135,7 +152,7 @@ def incidents_of(
     """Return the incidents, by priority and then oldest first. `alerts` replace the state's."""
     alerts = state.active_alerts() if alerts is None else alerts
     signs = [_Sign(x.code, x.subject or x.robot, x.subject_kind, x, x.text) for x in alerts]
-    signs += (*_states(alerts, state), *_barriers(alerts, state))
+    signs += (*_states(alerts, state), *filter(None, map(_barrier_of, alerts)))
     by_cause: dict[str, list[_Sign]] = {}
     for sign in signs:
         by_cause.setdefault(sign.cause, []).append(sign)
@@ -186,10 +203,8 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     found |= {('stopped', one.name): '' for one in controls.vehicles if one.is_stopped}
     found |= {('paused', name): '' for name in controls.paused}
     found |= {(NEEDS_HELP, one.robot): one.reason for one in controls.help}
-    ending = set(_stated(alerts, {one.robot for one in members})) - found.keys()
-    stopped = {name for cause, name in found if cause == 'stopped' and name in reasons}
-    is_released = not stopped
-    stopped = stopped or {name for cause, name in ending if cause == 'stopped'}
+    ending = set(_stated(alerts)) - found.keys()
+    yield from _stop_of_all(found.keys(), ending, reasons.keys(), state)
     found |= dict.fromkeys(ending, '')
     vehicles = {one.name for one in controls.vehicles}
     for (cause, name), detail in sorted(found.items()):
@@ -197,51 +212,55 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
         kind = 'vehicle' if name in vehicles else 'robot'
         yield _Sign(cause, name, kind, detail=detail, is_ending=is_ending)
     of_team = {
-        'team_stopped': len(reasons) > 1 and stopped >= reasons.keys(),
         'evacuating': controls.is_evacuating,
         'team_paused': bool(state.team and state.team.pause),
     }
     operations = {x.operation for one in alerts for x in one.remedies}
-    unheard = ', '.join(sorted(name for cause, name in found if cause == 'silent'))
     for cause, holds in of_team.items():
-        if holds or (cause in _BUTTONS and _BUTTONS[cause][1] in operations):
-            is_doubted = cause == 'team_stopped' and bool(unheard)
-            detail = f'nothing is heard of {unheard}, which may still move' * is_doubted
-            is_ending = is_released if cause == 'team_stopped' else not holds
-            yield _Sign(cause, TEAM.name, TEAM.kind, None, detail, is_doubted, is_ending)
+        if holds or _BUTTONS[cause][1] in operations:
+            yield _Sign(cause, TEAM.name, TEAM.kind, is_ending=not holds)
 
 
-def _stated(
-    alerts: Iterable[Alert], members: Collection[RobotId]
-) -> Iterator[tuple[str, RobotId]]:
-    """Yield the states of robots that the remedies of alerts would end. An alert outlasts its
-    state by a moment, and must not become a new incident then."""
-    causes = {operation: cause for cause, (_, operation) in _BUTTONS.items()}
-    causes['clear_floor'] = 'silent'
-    for alert in (x for x in alerts if x.code in STANDS):
-        own = [x.operation for x in alert.remedies if x.arguments.get('robot') == alert.subject]
-        if alert.subject not in members:
-            if members and alert.subject_kind == 'robot' and 'clear_floor' in own:
-                yield 'left_team', alert.subject
-            continue
-        yield from ((causes[one], alert.subject) for one in own if one in causes)
-        if alert.code == 'robot_down' and not alert.remedies:  # Only a repair has no button.
-            yield 'unfit', alert.subject
-        # A stuck robot's alert changes its code when others begin to wait for it.
-        if alert.code == 'floor_blocked' and any('task_id' in x.arguments for x in alert.remedies):
-            yield 'robot_stuck', alert.subject
+def _stop_of_all(
+    found: Collection[tuple[str, RobotId]],
+    ending: Collection[tuple[str, RobotId]],
+    heard: Collection[RobotId],
+    state: TeamState,
+) -> Iterator[_Sign]:
+    """Yield one sign for as long as a stop of all holds anybody, or an alert outlasts it."""
+    stopped, stops = {x for cause, x in found if cause == 'stopped'}, state.controls.stops
+    released = (name for cause, name in ending if cause == 'stopped')
+    held = {x for x in stopped if {one.is_by_name for one in stops if one.holds(x)} == {False}}
+    told = (one for name in released if (one := state.onsets.get((STOP, name))))
+    freed = {one.subject for one in told if one.data.get('request_id', '').endswith(FOR_ALL)}
+    unheard = ', '.join(sorted(name for cause, name in found if cause == 'silent'))
+    detail = f'nothing is heard of {unheard}, which may still move' * bool(unheard)
+    sign = _Sign('team_stopped', TEAM.name, TEAM.kind, detail=detail)
+    is_whole = len(heard) > 1 and stopped.issuperset(heard)
+    if is_whole and not (unheard and held):
+        yield replace(sign, is_doubted=bool(unheard))
+    elif held or freed:
+        yield replace(sign, is_ending=not held, is_doubted=not held, held=frozenset(held | freed))
 
 
-def _barriers(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
-    """Yield the doors and lifts at which robots are stuck. The leader reports one only when it has
-    found no other route, which is some seconds later."""
-    for alert in (one for one in alerts if one.code == 'robot_stuck'):
-        own = state.robots.get(alert.subject)
-        if own and own.wait and own.wait.blocked_by and own.wait.kind in _PASSAGES:
-            kind = BARRIER_KINDS[own.wait.kind]
-            yield _Sign(
-                'floor_blocked', own.wait.blocked_by, kind, detail=alert.text, known_from=alert
-            )
+def _stated(alerts: Iterable[Alert]) -> Iterator[tuple[str, RobotId]]:
+    """Yield the states that alerts ascribe to robots. An alert outlasts its state by a moment, and
+    a stuck robot's changes its code when others begin to wait. Neither is a new incident."""
+    for one in (x for x in alerts if x.code in STANDS and x.subject_kind == 'robot'):
+        cause = _STATED.get(one.condition)
+        if cause == 'robot_stuck' and one.wait and one.wait.kind is WaitKind.HELP:
+            yield NEEDS_HELP, one.subject
+        elif cause and cause != one.code and not _barrier_of(one):
+            yield cause, one.subject
+
+
+def _barrier_of(alert: Alert) -> _Sign | None:
+    """Return the door, lift or obstacle at which a robot is stuck. The leader reports it only when
+    it has found no other route, which is some seconds later."""
+    if alert.condition != 'waiting' or not alert.wait or alert.wait.kind not in BARRIER_KINDS:
+        return None
+    name, kind = next(iter(alert.involved), alert.wait.blocked_by), BARRIER_KINDS[alert.wait.kind]
+    return _Sign('floor_blocked', name, kind, None, alert.text, known_from=alert) if name else None
 
 
 def _source_of(
@@ -252,6 +271,8 @@ def _source_of(
         for source in (x for cause in rule.sources for x in by_cause.get(cause, ())):
             # While the team has a leader, `no_leader` is the view of one robot.
             is_view = source.cause == NO_LEADER and state.is_led
+            # Otherwise it is a cause of its own, beside that of each robot that was lost before.
+            is_view |= (source.cause, target.cause) == ('silent', NO_LEADER) and not state.is_led
             if source is not target and not is_view and _equal(rule.equal, source, target, state):
                 return source
     return None
@@ -259,7 +280,7 @@ def _source_of(
 
 def _equal(label: str, source: _Sign, target: _Sign, state: TeamState) -> bool:
     own = state.robots.get(target.subject)
-    wait = own.wait if own else None
+    wait = _wait_of(target, state)
     match label:
         case 'subject':
             return (source.subject, _is_body(source)) == (target.subject, _is_body(target))
@@ -274,7 +295,17 @@ def _equal(label: str, source: _Sign, target: _Sign, state: TeamState) -> bool:
         case 'place' if own and source.alert and (not wait or wait.kind is WaitKind.OBSTACLE):
             at = source.alert.where
             return at is not None and separation(at, own.pose) < SAME_PLACE_M
+        case 'wait' if wait is not None and source.alert is not None:
+            return wait.kind is WaitKind.ROBOT and wait == source.alert.wait
+        case 'held':
+            return not source.held or target.subject in source.held
     return label == 'any'
+
+
+def _wait_of(sign: _Sign, state: TeamState) -> Wait | None:
+    """An alert keeps its wait while the robot already reports another one, or none."""
+    own = state.robots.get(sign.subject)
+    return (sign.alert and sign.alert.wait) or (own.wait if own else None)
 
 
 def _is_body(sign: _Sign) -> bool:
@@ -294,7 +325,8 @@ def _incident(
     key: str, group: Sequence[_Sign], state: TeamState, places: Sequence[PlaceRecord]
 ) -> Incident:
     root, subject = group[0], _subject_of(group[0])
-    kind, alerts = _kind_of(root.cause), tuple(one.alert for one in group if one.alert)
+    kind = PARTLY_STOPPED if root.held else _kind_of(root.cause)
+    alerts = tuple(one.alert for one in group if one.alert)
     ranks = [kind.priority, *(_kind_of(x.cause).priority for x in group if x.cause in AT_ONCE)]
     if not kind.is_meant:
         ranks += ('critical' if x.level > 1 else _kind_of(x.code).priority for x in alerts)
@@ -310,6 +342,8 @@ def _incident(
     starts = [*(one.since for one in alerts), *(one.since for one in episodes)]
     where = None if kind.is_shared else _where(group, state, places)
     name = 'an obstacle' if root.subject_kind == 'obstacle' else subject
+    if held := sorted(root.held):
+        name = ', '.join(held) if len(held) <= MOST_NAMED else f'{len(held)} robots'
     others = [x for x in places if x.name != subject or x.kind != _UNLABELLED]
     return Incident(
         id=key,
@@ -429,11 +463,11 @@ def _labelled(text: str, places: Sequence[PlaceRecord]) -> str:
     words = set(re.findall(r'[\w-]+', text))
     unlabelled = {x.name: x for x in places if x.kind == _UNLABELLED and x.name in words}
 
-    def replace(found: re.Match[str]) -> str:
+    def label(found: re.Match[str]) -> str:
         one = unlabelled.get(found['word'])
         if one is None or (one.name.isalpha() and found['near'] != 'near '):  # It may be a word.
             return found[0]
         place = place_of(Pose2D(one.x, one.y, 0.0, one.level), places)
         return place if found['near'] else f'the point {place}'
 
-    return re.sub(r'`[^`]*`|(?P<near>\b(?:near|at) )?(?P<word>[\w-]+)', replace, text)
+    return re.sub(r'`[^`]*`|(?P<near>\b(?:near|at) )?(?P<word>[\w-]+)', label, text)

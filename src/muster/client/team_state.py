@@ -376,6 +376,8 @@ def alert_of(alert: OpenAlert, controls: Controls) -> Alert:
         where=cause.where,
         involved=cause.involved,
         advice=cause.advice or _advice_in(cause.text),
+        condition=cause.condition,
+        wait=cause.wait,
     )
 
 

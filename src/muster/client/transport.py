@@ -34,6 +34,7 @@ from muster.core.types import (
     TaskId,
     TaskResult,
 )
+from muster.core.waits import Wait
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.task_filter import TaskFilter
 
@@ -74,9 +75,13 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True):
     where: Pose2D | None = None
     """Of an obstacle, a door or a lift that blocks the way."""
     involved: tuple[str, ...] = ()
-    """The other robots to which it may be due; or `team`, if that is paused or stopped."""
+    """The other robots or the obstacle to which it may be due; or `team`, if paused or stopped."""
     advice: str = ''
     """The part of `text` that says what to do; empty if it does not say."""
+    condition: str = ''
+    """The state that it ascribes to a robot, such as `fallen`, `silent`, `stopped` or `unfit`."""
+    wait: Wait | None = None
+    """What the robot or the task waited for when the alert was last found."""
 
 
 class Closure(msgspec.Struct, frozen=True):

@@ -84,13 +84,24 @@ class Cause(msgspec.Struct, frozen=True):
     where: Pose2D | None = None
     """Of a subject that reports no position itself."""
     facts: Facts | msgspec.UnsetType = msgspec.UNSET
-    """Only in a `Warn`: they are neither stored nor sent."""
+    """Only in a `Warn`. An `OpenAlert` has `condition` and `wait`, as 0.7.0 ignores those."""
     involved: tuple[str, ...] = ()
-    """The other robots to which it may be due; or the `TEAM`, if that is paused or stopped."""
+    """The other robots or the obstacle to which it may be due; or the stopped or paused `TEAM`."""
     advice: str = ''
     """The end of `text`, which says what to do; empty if the sender has given only a text."""
     code: str = ''
     """That of its alert, where causes of several codes are listed together."""
+    condition: str = ''
+    """The name of a `Condition`, in lower case."""
+    wait: Wait | None = None
+
+    def as_stored(self) -> Cause:
+        """Return it as an `OpenAlert` has it."""
+        facts = self.facts or Facts()
+        condition = facts.condition.name.lower() if facts.condition else ''
+        return msgspec.structs.replace(
+            self, facts=msgspec.UNSET, code='', condition=condition, wait=facts.wait
+        )
 
 
 def cause_of(

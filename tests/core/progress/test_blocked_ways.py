@@ -104,6 +104,15 @@ def test_a_barrier_is_found_after_a_wait_and_recognised_sooner(wait, crew, first
         watch.now += 30
 
 
+def test_a_stuck_robot_names_its_obstacle_before_that_is_a_barrier():
+    watch = before_crate()
+    assert not meets(watch, 30)
+    (early,) = watch.lines
+    assert meets(watch, 45)
+    (barrier,) = watch.monitor.barriers.known
+    assert (early.code, early.involved) == ('robot_stuck', (barrier.obstruction.robot,))
+
+
 def test_a_healthy_lift_is_no_barrier_even_where_one_is_known():
     watch = before_crate()
     assert not meets(watch, 10_000, (WaitKind.LIFT, 'lift'))

@@ -32,11 +32,12 @@ class IncidentKind(NamedTuple):
 class Inhibition(NamedTuple):
     sources: tuple[str, ...]
     targets: tuple[str, ...]
-    equal: Literal['subject', 'raiser', 'involved', 'remedy', 'awaited', 'place', 'any'] = (
-        'subject'
-    )
+    equal: Literal[
+        'subject', 'raiser', 'involved', 'remedy', 'awaited', 'place', 'wait', 'held', 'any'
+    ] = 'subject'
     """The source's subject is the target's subject, has raised it, is involved in it, is named by
-    its remedy, or is what its robot waits for. Or both are at one place, or any will do."""
+    its remedy, or is what its robot waits for. Or both are at one place, or are tasks that the
+    robots refuse for the same reasons. Or a stop of all holds the target, or any will do."""
 
 
 class Alternative(NamedTuple):
@@ -74,6 +75,10 @@ STATES = {
     'needs_help': IncidentKind('{name} asks for help', 'high', 'Answer it with `muster assist`'),
 }
 """Each is an incident once an alert follows from it."""
+PARTLY_STOPPED = STATES['team_stopped']._replace(
+    title='A stop of all holds {name}', is_meant=False
+)
+"""The same incident while some robots are released by name, have a fault or are not heard."""
 SILENT_AFTER_FALL = 'Check that nobody is hurt or near it. Then restart it, or carry it away'
 """The step for a fallen robot that would not hear a request to get up."""
 AT_ONCE = ('fallen', 'team_stopped')
@@ -179,23 +184,24 @@ _BREAKS_BODY = (
     'battery_low',
 )
 _HOLDS_BODY = ('vehicle_unfit', 'person_unseen', 'obstacle_hidden', 'member_unheard')
+_UNHEARD = ('silent', 'member_unheard')
 _IMMOBILE = ('fallen', 'silent', 'stopped', 'paused', 'unfit', 'needs_help')
 
 INHIBITIONS = (
-    Inhibition(('left_team',), (*STANDS, *_LACKS_TEAM, 'silent', 'off_roadmap', 'unfit')),
+    Inhibition(('left_team',), (*STANDS, *_LACKS_TEAM, *_UNHEARD, 'off_roadmap', 'unfit')),
+    Inhibition(('left_team',), ('pose_doubted',)),
     Inhibition(('fallen',), (*STANDS, 'unfit', 'needs_help', 'sensor_failed', 'camera_failed')),
-    Inhibition(('fallen',), ('silent',)),
-    Inhibition(('silent',), (*STANDS, *_LACKS_TEAM, 'member_unheard', 'unfit')),
+    Inhibition(('fallen',), _UNHEARD),
+    Inhibition(('silent',), (*STANDS, *_LACKS_TEAM, 'unfit')),
     Inhibition(('silent',), ('building_unknown',), 'raiser'),
     Inhibition(('silent',), ('dead_spot', 'no_leader'), 'involved'),
-    Inhibition(
-        ('storage_failed', 'ledger_unreadable', 'name_taken', 'other_release'), ('silent',)
-    ),
+    Inhibition(('storage_failed', 'ledger_unreadable', 'name_taken', 'other_release'), _UNHEARD),
     Inhibition(('shut_down',), ('silent', 'team_paused', 'no_leader'), 'any'),
-    Inhibition(('no_leader',), ('silent', 'task_keeps_restarting', 'site_outdated'), 'any'),
+    Inhibition(('no_leader',), ('task_keeps_restarting', 'site_outdated'), 'any'),
+    Inhibition(('member_unheard',), ('silent',)),
     Inhibition(('broker_unreachable',), ('broker_disconnected', 'vehicle_unfit'), 'any'),
     Inhibition(('stop_restored',), ('team_stopped',), 'any'),
-    Inhibition(('team_stopped',), ('stopped',), 'any'),
+    Inhibition(('team_stopped',), ('stopped',), 'held'),
     Inhibition(('stopped',), (*STANDS, 'vehicle_unfit')),
     Inhibition(('stopped',), ('stray_load',), 'remedy'),
     Inhibition(('paused',), STANDS),
@@ -216,10 +222,12 @@ INHIBITIONS = (
         ('robot_stuck', 'floor_blocked', 'evacuation_incomplete', 'battery_low'),
         'awaited',
     ),
+    Inhibition(('floor_blocked',), ('robot_stuck', 'floor_blocked'), 'involved'),
     Inhibition(('floor_blocked',), ('robot_stuck', 'obstacle_hidden'), 'place'),
     Inhibition(('floor_blocked', 'robot_down'), ('tasks_blocked', 'evacuation_incomplete')),
     Inhibition(('robot_stuck',), ('floor_blocked', 'tasks_blocked', 'evacuation_incomplete')),
-    Inhibition(('team_stopped',), ('tasks_blocked',), 'any'),
+    Inhibition(('team_stopped',), ('tasks_blocked',), 'held'),
+    Inhibition(('tasks_blocked',), ('tasks_blocked',), 'wait'),
 )
 """The first rule that matches counts. A source may itself be the target of another rule."""
 

@@ -227,6 +227,7 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: b
     facts = Facts(condition, stall.wait, near=place, is_jam=advice == _JAMMED)
     is_paused = stall.wait is not None and stall.wait.kind is WaitKind.PAUSE
     involved = (TEAM.name,) * (is_paused or condition is Condition.TEAM_PAUSED)
+    involved += (finding.obstacle,) * bool(finding.obstacle and condition is Condition.WAITING)
     subject = subject_of(finding.walker)
     return cause_of(subject, what, advice, *remedies, code=code, facts=facts, involved=involved)
 

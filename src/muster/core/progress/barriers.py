@@ -33,7 +33,13 @@ from muster.core.floor import geometry
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Immobility, Obstruction, Stall
 from muster.core.floor.walker import Walker
-from muster.core.progress.recovery import DEFAULT_TABLE, REPORT_S, RecoveryTable, expected_s
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+    REPORT_S,
+    STALL_S,
+    RecoveryTable,
+    expected_s,
+)
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import OBSTACLE, Blocker, Pose2D, RobotId, separation
 from muster.core.waits import Wait, WaitKind
@@ -118,6 +124,8 @@ class Barriers:
         """Those behind which the team leaves the work alone at present."""
         self.barred: dict[RobotId, str] = {}
         """For each robot that one of those keeps from its goals, the name of that one."""
+        self.obstacles: dict[RobotId, str] = {}
+        """The name of the obstacle at which each robot is stalled, be it a barrier or not."""
         self._graph, self._walkers = graph, walkers
 
     def tick(
@@ -142,7 +150,7 @@ class Barriers:
             for one in self.known
             if not one.is_passed(positions) and now < one.opens_at + FORGOTTEN_S + one.again_s
         ]
-        self.barred = {}
+        self.barred, self.obstacles = {}, {}
         for robot, stall in stalls.items():
             walker, wait, seconds = self._walkers[robot], stall.wait, stall.seconds
             if wait is not None and (idle := self._shut_in(wait)) is not None:
@@ -151,6 +159,10 @@ class Barriers:
                 own = [x for x in reported if x.cause == OBSTACLE and x.robot == walker.name]
                 if met := self._meet(walker, wait, seconds, roadmap, own, table, now):
                     self.barred[robot] = met.obstruction.robot
+                if wait.kind is WaitKind.OBSTACLE and seconds >= STALL_S:
+                    known = self._near(walker, wait)
+                    seen = known.obstruction if known else self._locate(walker, wait, roadmap, own)
+                    self.obstacles |= {robot: seen.robot} if seen else {}
         self.paused = tuple(one.obstruction for one in self.known if now < one.opens_at)
         for robot in stalls if self.paused else ():
             if found := barrier_on(roadmap, self.paused, self._stops(self._walkers[robot])):
@@ -185,16 +197,32 @@ class Barriers:
         first_s, again_s = row.give_back_s, row.again_s
         if walker.request.crew:  # At the alert it would block its partners, who would start over.
             first_s = min(first_s, row.alert_s - REPORT_S)
-        # A wait for a door or a lift does not show that an obstacle beside it is still there.
-        alike = (one for one in self.known if one.wait.blocked_by or not wait.blocked_by)
-        near = (one for one in alike if abs(one.point - walker.path[0]) < NEAR_M)
-        if seconds >= again_s and (known := next(near, None)):
+        if seconds >= again_s and (known := self._near(walker, wait)):
             if now >= known.opens_at:
                 known.pause_s = min(2 * known.pause_s, LONGEST_PAUSE_S)
                 known.opens_at = now + known.pause_s
             return known
         if seconds < first_s or len(self.known) >= MOST_BARRIERS:
             return None
+        obstruction = self._locate(walker, wait, roadmap, reported)
+        if obstruction is None or obstruction.barrier is None:
+            return None
+        point = self._graph.point(obstruction.barrier.at)
+        direction = _direction(roadmap, obstruction.barrier, point - walker.path[0])
+        again_s = table.row(Wait(wait.kind)).again_s + expected_s(wait, roadmap.rules)
+        pause = FIRST_PAUSE_S, now + FIRST_PAUSE_S
+        self.known.append(Barrier(obstruction, wait, point, direction, *pause, again_s))
+        return self.known[-1]
+
+    def _near(self, walker: Walker, wait: Wait) -> Barrier | None:
+        # A wait for a door or a lift does not show that an obstacle beside it is still there.
+        alike = (one for one in self.known if one.wait.blocked_by or not wait.blocked_by)
+        return next((one for one in alike if abs(one.point - walker.path[0]) < NEAR_M), None)
+
+    def _locate(
+        self, walker: Walker, wait: Wait, roadmap: Roadmap, reported: Sequence[Blocker]
+    ) -> Obstruction | None:
+        """Name and place the thing before which a robot waits, unless it may be a teammate."""
         stops = self._stops(walker)
         met = [*reported, Blocker(walker.name, OBSTACLE, stops[1], ())]  # None is reported there.
         blocker = min(met, key=lambda one: separation(roadmap.on_level(one.at), stops[0]))
@@ -203,12 +231,7 @@ class Barriers:
         if not 0.0 < abs(point - walker.path[0]) < NEAR_M or self._is_teammate(walker, point):
             return None
         name = f'{_THINGS[wait.kind].format(wait.blocked_by)} near {roadmap.name_near(blocker.at)}'
-        obstruction = Obstruction(name, Immobility.WAITING, (), barrier=blocker)
-        direction = _direction(roadmap, blocker, point - walker.path[0])
-        again_s = table.row(Wait(wait.kind)).again_s + expected_s(wait, roadmap.rules)
-        pause = FIRST_PAUSE_S, now + FIRST_PAUSE_S
-        self.known.append(Barrier(obstruction, wait, point, direction, *pause, again_s))
-        return self.known[-1]
+        return Obstruction(name, Immobility.WAITING, (), barrier=blocker)
 
     def _stops(self, walker: Walker) -> list[Pose2D]:
         points = (walker.path[0], *(walker.goals or walker.path[-1:]))

@@ -65,6 +65,8 @@ class Finding:
     is_blocking: bool = False
     is_due: bool = True
     """It has lasted long enough for an alert."""
+    obstacle: str = ''
+    """The name of the one at which it stands, if its place is known."""
 
 
 class ProgressMonitor:
@@ -183,7 +185,8 @@ class ProgressMonitor:
             is_due = stall.cause is Immobility.WAITING or stall.seconds >= table.teammate.alert_s
             is_blocking = name in known and name in self._immobile
             if not _is_behind(stall):
-                self.findings.append(Finding(walkers[name], stall, is_blocking, is_due))
+                obstacle = self.barriers.obstacles.get(name, '')
+                self.findings.append(Finding(walkers[name], stall, is_blocking, is_due, obstacle))
         return True
 
     def complete(self, robot: RobotId, grant: FloorGrant) -> FloorGrant:

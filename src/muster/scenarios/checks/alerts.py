@@ -237,7 +237,7 @@ class Alerts:
 
     def _task_blocker(self, name: str, facts: Facts) -> set[str]:
         match facts.wait:
-            case None:  # No robot takes the task.
+            case None | Wait(kind=WaitKind.ROBOT):  # No robot takes the task.
                 return only_if(name not in self._neglect.doable, name)
             case Wait(kind=WaitKind.RESUMPTION):
                 return only_if(self._truth.held(name, Fact.INTERRUPTED), name)

@@ -134,7 +134,7 @@ class Operator:
                 own = [
                     x
                     for one in incident.alerts
-                    if one.subject == incident.subject
+                    if one.subject == incident.subject or incident.subject_kind == 'obstacle'
                     for x in one.remedies
                 ]
                 offered |= {n: incident.remedies for n, x in enumerate(remedies) if x in own}

@@ -222,7 +222,7 @@ class Warn(msgspec.Struct, frozen=True):
     def alerts(self, robot: RobotId, at: float) -> list[OpenAlert]:
         """One for each subject, as if a robot raised them at a team time."""
         causes = self.causes or (Cause(Subject('robot', robot), self.text, self.remedies),)
-        causes = tuple(msgspec.structs.replace(x, facts=msgspec.UNSET, code='') for x in causes)
+        causes = tuple(x.as_stored() for x in causes)
         return [
             OpenAlert(self.code, x, robot, self.level, at, at) for x in causes if self.is_active
         ]

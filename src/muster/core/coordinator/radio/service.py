@@ -161,7 +161,7 @@ def _about_spot(
 ) -> Cause:
     where = f'{_position(at)}, near {config.roadmap.name_near(at)}'
     what = f'there seems to be no radio at {where}: {what}'
-    subject, robots = Subject('area', _position(at)), (facts.robot,)
+    subject, robots = Subject('area', _position(at)), (facts.robot,) * bool(facts.condition)
     return cause_of(subject, what, advice, code=DEAD_SPOT, where=at, facts=facts, involved=robots)
 
 

@@ -241,7 +241,8 @@ def _of_robots(
     elif is_untaken:
         whys = '; '.join(f'{x} {why}' for x, why in list(explanation.refusals.items())[:4])
         what = f'no robot takes {task.id}: {whys or "none of them bids"}'
-        yield _about_task(task, what), UNTAKEN_S
+        facts = Facts(wait=Wait(WaitKind.ROBOT, detail=whys))
+        yield replace(_about_task(task, what), facts=facts), UNTAKEN_S
 
 
 def _has_timed_area(config: CoordinatorConfig, at: float) -> bool:
