@@ -24,8 +24,6 @@ from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 
 SILENT_S = 10.0
 """[s] after which a robot's alerts end with it. A congested robot reports every 2 s."""
-STATUS_S = 0.5
-"""[s] between two reports of a robot."""
 RESTARTED = 'the process that raised it has ended'
 SILENT = 'its robot is no longer heard'
 

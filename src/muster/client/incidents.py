@@ -40,9 +40,8 @@ from muster.core.catalogue.incidents import (
     IncidentKind,
     Priority,
 )
-from muster.core.floor.messages import Immobility
-from muster.core.progress.alerts import BARRIER_KINDS, advice_for
-from muster.core.remedies import Remedy
+from muster.core.progress.alerts import BARRIER_KINDS
+from muster.core.remedies import Remedy, remedy_for
 from muster.core.stops.requests import FOR_ALL
 from muster.core.types import FALLEN, WITNESS, Pose2D, RobotId, separation
 from muster.core.waits import LANE_MARK, Wait, WaitKind
@@ -60,13 +59,13 @@ _STATED = {
     'has_left': 'left_team',
 }
 """The cause of an incident, by the condition that an alert ascribes to a robot."""
-_BUTTONS = {
-    FALLEN: ('Let {name} get up', 'get_up'),
-    'stopped': ('Release {name}', 'release_estop'),
-    'paused': ('Resume {name}', 'resume_robot'),
-    NEEDS_HELP: ('Help {name}', 'help_take'),
-    'team_paused': ('Resume the team', 'resume'),
-    'evacuating': ('End the evacuation', 'end_evacuation'),
+_OPERATIONS = {
+    FALLEN: 'get_up',
+    'stopped': 'release_estop',
+    'paused': 'resume_robot',
+    NEEDS_HELP: 'help_take',
+    'team_paused': 'resume',
+    'evacuating': 'end_evacuation',
 }
 
 
@@ -208,7 +207,7 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     found |= dict.fromkeys(ending, '')
     vehicles = {one.name for one in controls.vehicles}
     for (cause, name), detail in sorted(found.items()):
-        is_ending = (cause, name) in ending and cause in _BUTTONS and name in reasons
+        is_ending = (cause, name) in ending and cause in _OPERATIONS and name in reasons
         kind = 'vehicle' if name in vehicles else 'robot'
         yield _Sign(cause, name, kind, detail=detail, is_ending=is_ending)
     of_team = {
@@ -217,7 +216,7 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     }
     operations = {x.operation for one in alerts for x in one.remedies}
     for cause, holds in of_team.items():
-        if holds or _BUTTONS[cause][1] in operations:
+        if holds or _OPERATIONS[cause] in operations:
             yield _Sign(cause, TEAM.name, TEAM.kind, is_ending=not holds)
 
 
@@ -336,7 +335,7 @@ def _incident(
     returns = max((one.returns for one in episodes), default=0)
     step, remedies = _next_step(root, own)
     if root.cause == FALLEN and any((x.cause, x.subject) == ('silent', subject) for x in group):
-        step, remedies = SILENT_AFTER_FALL, advice_for(subject, Immobility.SILENT)[2]
+        step, remedies = SILENT_AFTER_FALL, (remedy_for('clear_floor', subject),)
     if returns:
         step, remedies = _after_return(step, remedies, returns, state)
     starts = [*(one.since for one in alerts), *(one.since for one in episodes)]
@@ -381,10 +380,8 @@ def _tells_of(alert: Alert, state: _Sign, subject: str) -> bool:
 
 def _next_step(root: _Sign, own: Sequence[Alert]) -> tuple[str, tuple[Remedy, ...]]:
     remedies = next((one.remedies for one in own if one.remedies), ())
-    if root.cause in _BUTTONS:
-        label, operation = _BUTTONS[root.cause]
-        arguments: dict[str, str | bool] = {'robot': root.subject} if _is_body(root) else {}
-        remedies = (Remedy(label.format(name=root.subject), operation, arguments),)
+    if root.cause in _OPERATIONS:
+        remedies = (remedy_for(_OPERATIONS[root.cause], root.subject),)
     return _kind_of(root.cause).step or _advice(own), remedies
 
 

@@ -18,3 +18,20 @@ class Remedy(msgspec.Struct, frozen=True):
     `lift_limits` or `release_estop`, which take a `robot`."""
     arguments: dict[str, str | bool] = {}
     """The fields of that row's request."""
+
+
+_LABELS = {
+    'clear_floor': 'I have carried {} away',
+    'end_evacuation': 'End the evacuation',
+    'get_up': 'Let {} get up',
+    'help_take': 'Help {}',
+    'release_estop': 'Release {}',
+    'resume': 'Resume the team',
+    'resume_robot': 'Resume {}',
+}
+
+
+def remedy_for(operation: str, robot: str = '') -> Remedy:
+    """Return the button that ends a state of a robot, or of the team."""
+    label = _LABELS[operation]
+    return Remedy(label.format(robot), operation, {'robot': robot} if '{}' in label else {})

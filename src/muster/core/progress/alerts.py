@@ -18,7 +18,7 @@ from muster.core.floor.messages import FailingTask, Immobility
 from muster.core.floor.walker import Walker
 from muster.core.progress.barriers import Barrier
 from muster.core.progress.monitor import NEEDS_A_PERSON, Finding
-from muster.core.remedies import Remedy
+from muster.core.remedies import Remedy, remedy_for
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotId, TaskId, separation
 from muster.core.waits import LANE_MARK, Wait, WaitKind
@@ -58,12 +58,12 @@ _STATES = {
 }
 """What a robot is said to do, and what an operator can do about it."""
 _HAS_LEFT = ('has left the team, and keeps its floor', _CLEAR)
-_BUTTONS = {
-    Immobility.SILENT: ('I have carried {robot} away', 'clear_floor'),
-    Immobility.FALLEN: ('Let {robot} get up', 'get_up'),
-    Immobility.STOPPED: ('Release {robot}', 'release_estop'),
-    Immobility.PAUSED: ('Resume {robot}', 'resume_robot'),
-    Immobility.TEAM_PAUSED: ('Resume the team', 'resume'),
+_OPERATIONS = {
+    Immobility.SILENT: 'clear_floor',
+    Immobility.FALLEN: 'get_up',
+    Immobility.STOPPED: 'release_estop',
+    Immobility.PAUSED: 'resume_robot',
+    Immobility.TEAM_PAUSED: 'resume',
 }
 _AFTER_WAITS = {
     WaitKind.OBSTACLE: 'take the obstacle away, or close the lane',
@@ -171,10 +171,10 @@ def _about_positions(
         elif max(now - one.heard_at, silent_s.get(name, 0)) > UNHEARD_S and (
             one.number < 0 or one.may_be_anywhere
         ):
-            clear = advice_for(name, Immobility.SILENT)[2]
+            clear = remedy_for('clear_floor', name)
             advice = f'start it and its driver, or {_CLEAR.format(robot=name)}'
             what = f'{name}: {_UNHEARD}'
-            yield cause_of(subject_of(one), what, advice, *clear, code='member_unheard')
+            yield cause_of(subject_of(one), what, advice, clear, code='member_unheard')
 
 
 def advice_for(
@@ -184,9 +184,7 @@ def advice_for(
     state, advice = (x.format(robot=robot) for x in _STATES[cause])
     if is_vehicle and cause is Immobility.STOPPED:
         state = 'has been told to stop'  # The order may not have reached it.
-    label, operation = _BUTTONS.get(cause, ('', ''))
-    arguments: dict[str, str | bool] = {} if operation == 'resume' else {'robot': robot}
-    remedies = (Remedy(label.format(robot=robot), operation, arguments),) if operation else ()
+    remedies = (remedy_for(_OPERATIONS[cause], robot),) if cause in _OPERATIONS else ()
     return f'{state} ({detail})' if detail else state, advice, remedies
 
 
@@ -234,7 +232,7 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: b
 
 def _ends_of(wait: Wait, robot: RobotId, task: TaskId) -> tuple[Remedy, ...]:
     if wait.kind is WaitKind.HELP:
-        return (Remedy(f'Help {robot}', 'help_take', {'robot': robot}),)
+        return (remedy_for('help_take', robot),)
     if wait.kind is WaitKind.ROUTE and LANE_MARK in wait.blocked_by:
         a, b = wait.blocked_by.split(LANE_MARK, 1)
         return (Remedy(f'Open {a} to {b}', 'open_lane', {'a': a, 'b': b}),)

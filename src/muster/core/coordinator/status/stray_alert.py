@@ -11,7 +11,7 @@ from muster.core.ledger.loads.history import unattended
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import HANDLING, IN_HANDS, PICK, LoadEvent, in_words
-from muster.core.remedies import Remedy
+from muster.core.remedies import Remedy, remedy_for
 from muster.core.stations import steps_of
 from muster.core.stops.table import NO_STOPS
 from muster.core.types import Cargo, TaskState
@@ -70,7 +70,7 @@ def _held(task: Task, report: Cargo) -> Cause:
         Subject('load', report.name),
         f'{report.name} of {task.id} was last in the hands of {robot}, which is stopped',
         f'run `muster estop {robot} --release`',
-        Remedy(f'Release {robot}', 'release_estop', {'robot': robot}),
+        remedy_for('release_estop', robot),
         where=report.at,
         facts=Facts(robot=robot, near=report.place),
     )

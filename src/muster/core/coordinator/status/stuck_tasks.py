@@ -33,7 +33,7 @@ from muster.core.ledger.task import Task
 from muster.core.progress.alerts import advice_for
 from muster.core.progress.obstructions import Obstructions
 from muster.core.progress.recovery import STALL_S
-from muster.core.remedies import Remedy
+from muster.core.remedies import Remedy, remedy_for
 from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.types import Pause, RobotId, RobotProfile, TaskId, TaskState
 from muster.core.waits import LANE_MARK, Wait, WaitKind
@@ -175,11 +175,10 @@ def _of_wait(wait: Wait, task: Task, config: CoordinatorConfig, ledger: Ledger) 
     match wait.kind:
         case WaitKind.EVACUATION:
             what = 'tasks wait for the end of the evacuation'
-            end = Remedy('End the evacuation', 'end_evacuation')
-            yield _blocked(TEAM, what, 'run `muster evacuate --end`', end)
+            yield _blocked(TEAM, what, 'run `muster evacuate --end`', remedy_for('end_evacuation'))
         case WaitKind.PAUSE if not (wait.blocked_by or ledger.duty.is_evacuating):
             what = 'tasks wait because the team is paused'
-            yield _blocked(TEAM, what, 'run `muster resume`', Remedy('Resume the team', 'resume'))
+            yield _blocked(TEAM, what, 'run `muster resume`', remedy_for('resume'))
         case WaitKind.RESUMPTION if not task.may_have_been_done:
             advice = f'run `muster interrupt {task.id} --resume`'
             yield _about_task(task, f'{task.id} is interrupted', advice, 'Resume', 'resume_task')

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 
 from muster.core.alerts import TEAM, Cause, Subject, cause_of
 from muster.core.coordinator.base.effects import Warn
-from muster.core.remedies import Remedy
+from muster.core.remedies import Remedy, remedy_for
 from muster.core.services.vehicles.guest import SILENT, Guest
 from muster.core.types import RobotId
 
@@ -53,7 +53,7 @@ def _unfit(guests: Mapping[RobotId, Guest], now: float) -> Iterator[Cause]:
             label = f'I have taken {name} off the floor'
             remedies.append(Remedy(label, 'clear_floor', {'robot': name}))
         elif record is not None and (record.is_stopped or record.stop_reason):
-            remedies.append(Remedy(f'Release {name}', 'release_estop', {'robot': name}))
+            remedies.append(remedy_for('release_estop', name))
         what = f'{name} {trouble}{"" if guest.has_floor else NOWHERE}'
         yield cause_of(_subject(name), what, SEE_TO_IT, *remedies)
 
