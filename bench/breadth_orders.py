@@ -95,9 +95,8 @@ def _questions(meter: Meter, size: int, task_ids: list[str], clients: dict[str, 
         'save a job': lambda x: x.save_job('shelves', {'kind': 'go_to', 'stops': SHELVES}),
         'list saved jobs': lambda x: x.jobs(),
     }
-    for (row, ask), (via, client), _ in itertools.product(
-        questions.items(), clients.items(), 'ab'
-    ):
+    twice = 2 * [*itertools.product(questions.items(), clients.items())]
+    for (row, ask), (via, client) in twice:
         with meter.timed(f'{row}, {via}', size):
             ask(client)
 
