@@ -289,26 +289,26 @@ def test_robots_are_stopped_located_and_got_up_over_http(team, server):
 LISTS_IMPORTS = """
 import sys
 from muster.cli.main import cli
-for words in ('estop --all', 'tasks'):
+for words in ('estop --all', 'tasks', 'status', 'pause', 'evacuate'):
     cli.main([*words.split(), '--url', sys.argv[1]], standalone_mode=False)
     print(*sys.modules, file=sys.stderr)
 """
 HEAVY = {
     *('aiohttp', 'dateutil', 'networkx', 'numpy', 'pydantic', 'rclpy', 'scipy', 'sqlite3'),
-    *('muster.core.ledger.state', 'muster.core.operations', 'muster.invariants'),
+    *('muster.core.ledger.state', 'muster.invariants.check'),
 }
 
 
-def test_a_stop_and_the_list_of_tasks_over_http_import_nothing_heavy(server, team):
+def test_the_urgent_and_the_frequent_commands_over_http_import_nothing_heavy(server, team):
     team.client.submit('go_to', ['far'])
     command = [sys.executable, '-c', LISTS_IMPORTS, server.url]
     environment = {**os.environ, 'MUSTER_TOKEN': server.owner_token}
     result = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=60)
     assert result.returncode == 0, result.stderr
     assert 'g1_3: stopped' in result.stdout and 'task_0001' in result.stdout
-    of_stop, of_tasks = (set(x.split()) for x in result.stderr.splitlines() if 'muster.cli' in x)
+    of_stop, *_, of_all = (set(x.split()) for x in result.stderr.splitlines() if 'muster.cli' in x)
     assert not of_stop & {*HEAVY, 'rich'}
-    assert not of_tasks & HEAVY
+    assert not of_all & HEAVY
 
 
 WITHOUT_ROS = """

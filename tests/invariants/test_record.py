@@ -4,7 +4,8 @@
 import pytest
 
 from muster.core.types import ConfigurationError
-from muster.invariants import Record, check_all, encode_line, read_history
+from muster.invariants import Record, encode_line, read_history
+from muster.invariants.check import check_all
 from muster.invariants.completeness import check_completeness
 
 from .story import Story

@@ -27,7 +27,9 @@ from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import Cancel, Pose2D, Stop, Submit, TaskSpec, TaskState
 from muster.dashboard.recorder import Recorder
-from muster.invariants import ProgressBounds, Record, check_all
+from muster.invariants import Record
+from muster.invariants.check import check_all
+from muster.invariants.progress import ProgressBounds
 from muster.invariants.record import ALERT_RAISED, PROCESS_EXITED, PROCESS_STARTED
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import ProcessSpec, RestartPolicy

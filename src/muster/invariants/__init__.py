@@ -7,11 +7,9 @@ Pure functions from a history to verdicts with evidence. They rest on the words 
 `muster.core.types` alone, so that a run on ROS 2 and one in the deterministic team simulation are
 judged by the same code.
 
-May import `core`.
+May import `core`. The checks are imported from their modules, since clients need only the records.
 """
 
-from muster.invariants.check import check_all
-from muster.invariants.progress import ProgressBounds
 from muster.invariants.record import History, LedgerTask, Record, encode_line, read_history
 from muster.invariants.verdict import Offence, Verdict
 
@@ -19,10 +17,8 @@ __all__ = [
     'History',
     'LedgerTask',
     'Offence',
-    'ProgressBounds',
     'Record',
     'Verdict',
-    'check_all',
     'encode_line',
     'read_history',
 ]

@@ -28,7 +28,7 @@ from muster.core.ledger.jobs.table import JobTable
 from muster.core.ledger.loads.table import REMEMBERED_CONTAINERS, LoadRow, LoadTable
 from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.section import Section
-from muster.core.ledger.task import LIFE, Task, with_cargo
+from muster.core.ledger.task import LIFE, LONGEST_SEQUENCE, Task, with_cargo
 from muster.core.ledger.task_index import TaskIndex, oldest_first
 from muster.core.loads import named_load, with_default_transfers
 from muster.core.missions import from_step
@@ -212,10 +212,6 @@ class ScheduleEntry(msgspec.Struct, frozen=True):
     tasks_made: int = 0
     failures: int = 0
     """How many tasks have failed in a row, if what they do decides when the next one is made."""
-
-
-LONGEST_SEQUENCE = 64
-"""Tasks that an operator can put into one order."""
 
 
 class Turn(NamedTuple):

@@ -34,6 +34,9 @@ KEPT = 500
 """The newest ended tasks that stay in the ledger in any case, for people to look at. More: longer
 lists, which a new leader has to tell first of all."""
 
+LONGEST_SEQUENCE = 64
+"""Tasks that an operator can put into one order."""
+
 REPORTED_FAILURES = 3
 """Failures without progress after which operators hear of a task."""
 

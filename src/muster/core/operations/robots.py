@@ -10,7 +10,7 @@ from typing import Protocol
 
 from muster.core import types
 from muster.core.ledger.features import Feature
-from muster.core.ledger.state import LONGEST_SEQUENCE
+from muster.core.ledger.task import LONGEST_SEQUENCE
 from muster.core.operations.row import Cli, Http, Operation, Role, Team
 from muster.core.text import no_such_robot
 

@@ -10,11 +10,12 @@ from functools import partial
 from muster.core import types
 from muster.core.ledger.features import Feature
 from muster.core.operations.row import Cli, Http, Operation, Role, Team
-from muster.core.site.rules import lane
 from muster.core.time_steps import LATEST_DATE
 
 
 def _is_lane(request: types.SetLane, team: Team) -> str:
+    from muster.core.site.rules import lane  # Clients load this table, and need no numpy.
+
     a, b = request.a, request.b
     if not request.is_closed and lane(a, b) in team.ledger.closed_lanes:
         return ''  # even if the world file has lost that lane

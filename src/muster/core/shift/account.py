@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 import msgspec
 
 from muster.core.ledger import sheet
-from muster.core.ledger.history import Event
+from muster.core.ledger.history_records import Event
 from muster.core.ledger.sheet import Entry
 from muster.core.shift.bottleneck import (
     AISLE,

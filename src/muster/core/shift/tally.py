@@ -9,7 +9,7 @@ import re
 
 import msgspec
 
-from muster.core.ledger.history import Event
+from muster.core.ledger.history_records import Event
 from muster.core.ledger.sheet import Entry
 from muster.core.ledger.task import Task
 from muster.core.types import CARGO_MARK, TaskId, TaskState

@@ -15,8 +15,10 @@ from muster.core.allocation.config import AuctionConfig
 from muster.core.membership.config import MembershipConfig
 from muster.core.types import TEAM, ConfigurationError, RobotId, TaskId, TaskState
 from muster.dashboard.fallbacks import Fallback, defects, fallbacks_in
-from muster.invariants import History, ProgressBounds, Record, Verdict, check_all
+from muster.invariants import History, Record, Verdict
 from muster.invariants.camera_walk import CameraWalk
+from muster.invariants.check import check_all
+from muster.invariants.progress import ProgressBounds
 from muster.invariants.record import (
     ALERT_RAISED,
     CAMERA_JUDGED,
