@@ -292,10 +292,26 @@ def test_a_robot_that_is_also_stopped_by_name_needs_its_own_release():
     assert {x.id for x in found} == {'team_stopped:team', 'stopped:r2'}
 
 
-def test_alerts_that_outlast_a_stop_of_all_are_no_new_incidents():
-    state, data = known(team()), {'request_id': OF_ALL.request_id}
-    for name in ('r1', 'r2'):
-        state.hear_event(Record(at=1.0, steady=0.0, kind='robot_stopped', subject=name, data=data))
+def released(*requests):
+    """Return a team in which r1 and r2 were stopped with all, and released by these requests."""
+    state = known(team())
+    for name, release in zip(('r1', 'r2'), requests, strict=True):
+        events = (1.0, 'robot_stopped', OF_ALL.request_id), (2.0, 'robot_released', release)
+        for at, kind, request in events:
+            data = {'request_id': request}
+            state.hear_event(Record(at=at, steady=0.0, kind=kind, subject=name, data=data))
+    return state
+
+
+def test_an_alert_that_outlasts_a_stop_by_name_brings_no_stop_of_all_back():
+    state = released('bob/3', f'alice/2{FOR_ALL}')
+    (found,) = incidents([alert('tasks_blocked', 'r1', condition='stopped')], state)
+    assert (found.id, found.is_stale) == ('stopped:r1', True)
+
+
+@pytest.mark.parametrize('release', ['alice/2', f'alice/2{FOR_ALL}'])
+def test_alerts_that_outlast_a_stop_of_all_are_no_new_incidents(release):
+    state = released(release, release)
     old = [alert('tasks_blocked', x, condition='stopped') for x in ('r1', 'r2')]
     for alerts in (old, old[1:]):
         assert [(x.id, x.is_stale) for x in incidents(alerts, state)] == [

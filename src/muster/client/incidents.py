@@ -16,7 +16,7 @@ from typing import Protocol, runtime_checkable
 
 import msgspec
 
-from muster.client.team_state import STOP, TeamState
+from muster.client.team_state import RELEASE, STOP, TeamState
 from muster.client.transport import Alert, Transport, missing_voters
 from muster.core.alerts import (
     MOST_NAMED,
@@ -228,10 +228,8 @@ def _stop_of_all(
 ) -> Iterator[_Sign]:
     """Yield one sign for as long as a stop of all holds anybody, or an alert outlasts it."""
     stopped, stops = {x for cause, x in found if cause == 'stopped'}, state.controls.stops
-    released = (name for cause, name in ending if cause == 'stopped')
+    freed = {x for cause, x in ending if cause == 'stopped' and _was_stopped_with_all(x, state)}
     held = {x for x in stopped if {one.is_by_name for one in stops if one.holds(x)} == {False}}
-    told = (one for name in released if (one := state.onsets.get((STOP, name))))
-    freed = {one.subject for one in told if one.data.get('request_id', '').endswith(FOR_ALL)}
     unheard = ', '.join(sorted(name for cause, name in found if cause == 'silent'))
     detail = f'nothing is heard of {unheard}, which may still move' * bool(unheard)
     sign = _Sign('team_stopped', TEAM.name, TEAM.kind, detail=detail)
@@ -240,6 +238,19 @@ def _stop_of_all(
         yield replace(sign, is_doubted=bool(unheard))
     elif held or freed:
         yield replace(sign, is_ending=not held, is_doubted=not held, held=frozenset(held | freed))
+
+
+def _was_stopped_with_all(robot: RobotId, state: TeamState) -> bool:
+    """Return whether a robot's last stop was one of all. If it has stayed stopped through a
+    release of all, it was also stopped by name."""
+    of_all = {
+        key: one.at
+        for key, one in state.onsets.items()
+        if one.data.get('request_id', '').endswith(FOR_ALL)
+    }
+    began = of_all.get((STOP, robot), math.inf)
+    freed = [name for (kind, name), at in of_all.items() if kind == RELEASE and at > began]
+    return began < math.inf and (not freed or robot in freed)
 
 
 def _stated(alerts: Iterable[Alert]) -> Iterator[tuple[str, RobotId]]:
