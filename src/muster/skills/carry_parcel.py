@@ -28,6 +28,7 @@ from muster.runtime.files.world_file import World
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.handling.finding import (
+    NEAR_M,
     UNSEEN_S,
     LoadSearch,
     bearing,
@@ -52,6 +53,8 @@ from muster.skills.steering import facing
 
 MOVED_M = 0.4
 """[m] by which a parcel moved away while it was walked to: plan again."""
+NEARER_M, LOOKS_S = 0.25, 0.3
+"""[m] by which another side of a parcel must be nearer, and [s] between two looks for one."""
 HANDS_S = 4.0
 """[s] that a grasp may take beyond the task's `duration_s`, before it is asked for again."""
 OPEN_S = 60.0
@@ -111,7 +114,7 @@ class CarryParcel:
         self._of_others = parcels_of_others(spec)
         self._phase: Phase = self._find
         self._since_s: float | None = None
-        self._tries = 0
+        self._tries, self._looks_at_s = 0, 0.0
         self._progress = 0.0
         self._way = Approach(FETCHED, carries=True)
         self._target = Pose2D(0.0, 0.0)
@@ -205,7 +208,7 @@ class CarryParcel:
 
     def _approach(self, body: BodyView) -> SkillStep:
         at = body.objects.get(self._parcel, self._target)  # A shelf may hide it for a while.
-        if gap(at, self._target) > MOVED_M:
+        if gap(at, self._target) > MOVED_M or self._has_nearer_side(body, at):
             return self._enter(self._find, body)
         assert self._navigator is not None
         leg = self._navigator.step(body)
@@ -217,6 +220,14 @@ class CarryParcel:
         if leg.getting is Getting.THERE:
             return self._enter(self._put_back if self._wrong else self._face, body)
         return self._walk(leg, body, f'fetching {self._parcel}', self._navigator.goal.yaw)
+
+    def _has_nearer_side(self, body: BodyView, at: Pose2D) -> bool:
+        """A teammate that stood on the nearest side of the parcel may have left by now."""
+        if self._navigator is None or body.now_s < self._looks_at_s or gap(body.pose, at) > NEAR_M:
+            return False
+        self._looks_at_s = body.now_s + LOOKS_S
+        nearest_m = gap(body.pose, self._standing_place(body, at))
+        return nearest_m + NEARER_M < gap(body.pose, self._navigator.goal)
 
     def _face(self, body: BodyView) -> SkillStep:
         at = body.objects.get(self._parcel, self._target)

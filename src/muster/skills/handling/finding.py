@@ -12,6 +12,7 @@ from muster.core.loads import LastSeen, last_seen, named_load
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.skills import BodyView
 from muster.runtime.files.world_file import World
+from muster.skills.handling.identity import standing_place
 from muster.skills.navigation import STANDING, Getting, Leg, Navigator
 from muster.skills.routing import Router
 from muster.skills.steering import facing
@@ -20,6 +21,8 @@ UNSEEN_S = 5.0
 """[s] for which a robot looks at a spot before it concludes that the load is not there."""
 LOOK_M = 0.6
 """[m] before a spot at which a robot stops to look."""
+NEAR_M = 3.0
+"""[m] from a load within which it matters from which side a robot comes."""
 
 
 def likely_spots(
@@ -78,7 +81,8 @@ class LoadSearch:
             if separation(spot, deck) < LOOK_M and separation(here, deck) < reach_m:
                 self._navigator, self._looks_since = None, body.now_s
         if self._looks_since is None:
-            self._navigator = self._navigator or Navigator(self._router, spot)
+            if self._navigator is None:
+                self._navigator = Navigator(self._router, self._viewpoint(body, spot))
             leg = self._navigator.step(body)
             is_near = max(separation(here, spot), leg.remaining_m) < LOOK_M
             if leg.getting is Getting.UNDER_WAY and not is_near:
@@ -91,6 +95,12 @@ class LoadSearch:
         is_on_it = separation(here, spot) < LOOK_M / 2
         heading = spot.yaw if is_on_it else bearing(here, spot)
         return Leg(Getting.THERE, facing(here.yaw, heading) or STANDING)
+
+    def _viewpoint(self, body: BodyView, spot: Pose2D) -> Pose2D:
+        """A robot that is near heads for where it would take the load, so that it needs no new
+        route when it sees that."""
+        is_near = LOOK_M < separation(body.pose, spot) < NEAR_M
+        return standing_place(self._router, body, spot, ()) if is_near else spot
 
     @property
     def is_over(self) -> bool:
