@@ -41,8 +41,9 @@ def advice(config, workers, at_docks=(), is_loaded=False, before=(), docks=1):
 
 def post(config, orders, others=()):
     places, idle = WaitingPlaces(config), [worker(config, 'w3')]
+    busy = dict.fromkeys(orders, 0.3)
     for _ in range(12):  # Each plan surveys one more place.
-        posts = places.assign(idle, {}, orders, [], others=others, wanted=1, busy=0.3)
+        posts = places.assign(idle, {}, orders, [], others=others, wanted=1, busy=busy)
     return config.roadmap.pose_of(posts['w3'])
 
 

@@ -52,6 +52,8 @@ class RobotSchedule(msgspec.Struct, frozen=True, array_like=True, omit_defaults=
     percent: int = 100
     is_busy: bool = True
     """Its charge, and whether it holds any task."""
+    at: Pose2D | None = None
+    """Where it is, in a team that has stations."""
 
 
 class Summary(msgspec.Struct, frozen=True, array_like=True):

@@ -29,6 +29,8 @@ class Worker:
     is_busy: bool
     capabilities: tuple[str, ...]
     motion: MotionProfile
+    at: Pose2D | None = None
+    """Where it is now, if that is known."""
 
     def can_do(self, kind: str, config: CoordinatorConfig) -> bool:
         skill = config.skills.get(kind)
@@ -49,6 +51,7 @@ def workers_in_summary(
                 is_busy=one.is_busy,
                 capabilities=has.capabilities,
                 motion=config.motion.of(has.motion),
+                at=one.at,
             )
 
 
@@ -75,4 +78,5 @@ def workers_of_squad(
                     x for x in has.capabilities if x not in report.lost_capabilities
                 ),
                 motion=config.motion.of(has.motion),
+                at=report.pose,
             )

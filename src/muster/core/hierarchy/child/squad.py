@@ -292,6 +292,7 @@ class Squad:
             report.pace,
             percent=int(100 * min(1.0, report.battery) + 1e-6),
             is_busy=bool(self.replica.ledger.count_held(robot)),
+            at=report.pose if self._config.stations else None,
         )
 
     def _summary_of(self, model: RobotModel, to_come: list[Task]) -> Summary:

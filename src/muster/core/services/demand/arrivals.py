@@ -22,7 +22,8 @@ from muster.core.services.demand.ensemble import AHEAD, Floats
 from muster.core.services.demand.forecast import ELSEWHERE, predict
 from muster.core.services.demand.layout import Layout
 from muster.core.services.demand.types.history import MINUTE_S, MOST_ORIGINS, Minute, Origin
-from muster.core.types import TaskId, TaskSpec, TaskState
+from muster.core.stations import members_of, steps_of
+from muster.core.types import Step, TaskId, TaskSpec, TaskState
 
 CATCHES_UP = 5
 """Minutes that a new leader records afterwards. The ledger keeps ended tasks for longer."""
@@ -89,6 +90,30 @@ class Arrivals:
         del origins[ELSEWHERE]
         return NoteDemand(minute, ahead, dict((+origins).most_common(MOST_ORIGINS)))
 
+    def standing(self) -> list[Origin]:
+        """Return where the tasks of standing orders begin, apart from faulty stations."""
+        stations, found = self._ledger.stations, dict[Origin, None]()
+        for order in (one.schedule for one in self._ledger.schedules.values()):
+            if not (order.whenever and (origin := self._origin(order.spec))):
+                continue
+            kind, _, place = origin.partition('@')
+            group = _first_work(order.spec).stops[0].group
+            for name in members_of(group, self._ledger.station_configs()) or (place,):
+                if name not in stations or stations[name].state != 'faulty':
+                    found[f'{kind}@{name}'] = None
+        return list(found)
+
+    def standing_walks(self) -> set[tuple[str, str]]:
+        """Return the pairs of places between which recent tasks of standing orders have walked."""
+        recent = itertools.islice(reversed(self._ledger.tasks.values()), RECENT_TASKS)
+        specs = (task.spec for task in recent if self._is_standing(task.spec))
+        places = ([x.place for step in steps_of(spec) for x in step.stops] for spec in specs)
+        return {pair for names in places for pair in itertools.pairwise(names)}
+
+    def _is_standing(self, spec: TaskSpec) -> bool:
+        entry = self._ledger.schedules.get(spec.labels.get(SCHEDULE, ''))
+        return entry is not None and bool(entry.schedule.whenever)
+
     def task_s(self) -> float:
         """[s] for which a recent task has kept a robot busy."""
         recent = itertools.islice(reversed(self._ledger.tasks.values()), RECENT_TASKS)
@@ -110,7 +135,7 @@ class Arrivals:
                 self._announced[task.id] = origin
                 continue
             self._came[int(at // MINUTE_S)] += 1
-            if SCHEDULE not in task.spec.labels:
+            if SCHEDULE not in task.spec.labels or self._is_standing(task.spec):
                 self._orders[int(at // MINUTE_S)][origin] += 1
 
     def _known(self, now: float) -> Iterator[tuple[Origin, float]]:
@@ -134,9 +159,12 @@ class Arrivals:
 
     def _origin(self, spec: TaskSpec) -> Origin:
         """Empty for a task that names its robot, or begins nowhere."""
-        work = next((step for step in spec.steps if step.stops), spec)
-        roadmap = self._config.roadmap
+        work, roadmap = _first_work(spec), self._config.roadmap
         if spec.robot or not work.stops or (pose := roadmap.pose_of(work.stops[0])) is None:
             return ''
         place = work.stops[0].place
         return f'{work.kind}@{place if place in roadmap.places else roadmap.name_near(pose)}'
+
+
+def _first_work(spec: TaskSpec) -> Step | TaskSpec:
+    return next((step for step in spec.steps if step.stops), spec)

@@ -41,6 +41,10 @@ FULL_LOAD, BACKLOG = 0.9, 3
 """No lull is in sight from this share of the working time, or so many waiting tasks for each."""
 BUSY = (0.3, 0.6)
 """Limits of the chance that a waiting robot has been taken."""
+QUEUE_BUSY = 0.8
+"""Its limit at one origin."""
+STANDING = 0.2
+"""Orders that a standing order is expected to make soon at each source, beyond those learned."""
 _KEY = 'idle orders'
 
 
@@ -98,6 +102,8 @@ class Readiness(Service):
         capacity = sum(working_share(one.motion) for one in workers)
         weights = _minute_weights(now)
         coming = {origin: float(rates @ weights) for origin, rates in expected.items()}
+        standing = self._arrivals.standing()
+        coming |= {origin: coming.get(origin, 0.0) + STANDING for origin in standing}
         orders = charging_orders(
             [one for one in workers if one.motion.charge_w and one.can_do(CHARGE, config)],
             ledger.duty.idle_orders,
@@ -111,14 +117,22 @@ class Readiness(Service):
         idle = [
             x for x in workers if x.can_do(WALK, config) and not (x.is_busy or x.name in orders)
         ]
+        # A source with a high load needs a queue: each robot is gone before the next is back.
+        loads = {k: float(x[:SOON].max()) * task_s / MINUTE_S for k, x in expected.items()}
+        busy = dict.fromkeys(coming, float(np.clip(soon / count, *BUSY)))
+        busy |= {k: max(busy[k], min(x / (1 + x), QUEUE_BUSY)) for k, x in loads.items()}
+        if walks := self._arrivals.standing_walks():
+            self._plans_at = self._looks_at + LOOK_S  # A queue moves up while nobody ends a task.
         posts = self._places.assign(
             idle,
-            {name: x.post for name, x in ledger.duty.idle_orders.items() if x.post is not None},
+            self._places.kept(idle, ledger.duty.idle_orders, now),
             coming,
             self._taken(workers),
             others=self._elsewhere(workers, orders),
-            wanted=max(1, math.ceil(most + 3 * math.sqrt(most))),
-            busy=float(np.clip(soon / count, *BUSY)),
+            wanted=max(1, len(standing), math.ceil(most + 3 * math.sqrt(most))),
+            busy=busy,
+            walks=walks,
+            at_work=[one.at for one in workers if one.at and one.is_busy and walks],
         )
         return orders | {name: IdleOrder(post=stop) for name, stop in posts.items()}
 

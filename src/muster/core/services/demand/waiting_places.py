@@ -8,18 +8,20 @@ from __future__ import annotations
 import itertools
 import math
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 import numpy as np
 
 from muster.core.coordinator.base.config import SIT, CoordinatorConfig
+from muster.core.coordinator.execution.standing.courtesy import AT_STATION_M
 from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.coordinator.planning.workers import Worker
-from muster.core.services.demand.posts import Coverage
+from muster.core.services.demand.flows import Flows
+from muster.core.services.demand.posts import QUEUE_FROM, Coverage
 from muster.core.services.demand.types.history import Origin
 from muster.core.site.access import BLOCKED_M
 from muster.core.site.local_rules import RADIO_MARGIN_M
-from muster.core.types import Pose2D, RobotId, Stop, separation
+from muster.core.types import IdleOrder, Pose2D, RobotId, Stop, separation
 
 MOST_ORIGINS, MOST_MOVED, MOST_SURVEYED = 16, 6, 1
 """These bound one step: origins, robots that may move, and places whose surroundings are new."""
@@ -28,6 +30,13 @@ NEAR_EACH = 4
 MOST_OTHERS, MOST_JUNCTIONS = 16, 8
 """Busy robots that are counted, and junctions that are tried around the origins or the robots."""
 AT_PLACE_M = 0.5
+HINDRANCE_M, DISTURBANCE_M = 1.5, 1.0
+"""[m] of expected walk that it is worth to keep a robot from standing in the walks of standing
+orders, and from crossing them or turning round among them."""
+QUEUE_M = 2.2
+"""[m] from an origin with a queue, within which robots wait only at the spots that face it."""
+STANDS_S, AWAY_M = 8.0, 0.7
+"""A robot that has stood for so long [s], so far [m] from its post, has given that up."""
 
 
 class WaitingPlaces:
@@ -36,8 +45,11 @@ class WaitingPlaces:
     def __init__(self, config: CoordinatorConfig) -> None:
         self._config, self._roadmap = config, config.roadmap
         self._apart_m = body_of(config).spacing_m
-        self._near: dict[str, list[Stop]] = {}
+        self._near: dict[str, tuple[list[Stop], list[Stop]]] = {}
         self._turn = 0
+        self._seen: dict[RobotId, tuple[Stop, Pose2D, float]] = {}
+        """The post of each robot that has one, and where it has stood since what time."""
+        self._given_up: dict[RobotId, Stop] = {}
         self._adjacent: defaultdict[str, list[str]] = defaultdict(list)
         for a, b in sorted(self._roadmap.lanes):
             self._adjacent[a].append(b)
@@ -52,7 +64,9 @@ class WaitingPlaces:
         *,
         others: Sequence[Worker],
         wanted: int,
-        busy: float,
+        busy: Mapping[Origin, float],
+        walks: Collection[tuple[str, str]] = (),
+        at_work: Sequence[Pose2D] = (),
     ) -> dict[RobotId, Stop]:
         """Where robots are to wait. The others stand well where they are.
 
@@ -62,6 +76,9 @@ class WaitingPlaces:
         taken : where robots stand or go that cannot be moved.
         others : robots that will be free elsewhere, so that fewer are needed there.
         wanted : how many wait for work. The rest only keep off the lanes, or sit down.
+        busy : the chance that a robot which waits for an origin has been taken.
+        walks : pairs of places between which robots walk all the time.
+        at_work : where busy robots are. One that was sent there now would block their way out.
         """
         roadmap, config = self._roadmap, self._config
         origins = self._busiest(orders)
@@ -75,7 +92,13 @@ class WaitingPlaces:
         moved = sorted({(self._turn + n) % len(idle) for n in range(MOST_MOVED)})
         nearby = [roadmap.name_near(idle[n].pose) for n in moved]
         anchors = (*self._with_junctions(names), *self._with_junctions(nearby))
-        free = [stop for stop in self._around(anchors) if self._is_usable(stop, taken)]
+        queued = {x for x, one in zip(names, origins, strict=True) if busy[one] > QUEUE_FROM}
+        queued |= {start for start, _ in walks}.intersection(names)
+        free = [
+            stop
+            for stop in self._around(anchors, queued)
+            if self._is_usable(stop, [*taken, *at_work])
+        ]
         own = [self._pose(posts[x.name]) if x.name in posts else x.pose for x in idle]
         places = [*map(self._pose, free), *own]
         others = sorted(others, key=lambda one: one.free_in_s)[:MOST_OTHERS]
@@ -88,8 +111,12 @@ class WaitingPlaces:
         for row, one in zip(from_others, others, strict=True):
             delay_m = one.free_in_s * one.motion.speed
             row += [delay_m if one.can_do(kind, config) else np.inf for kind in kinds]
-        walks = np.full((len(idle), len(free)), np.inf)
-        walks[moved] = self._metres(starts, places[: len(free)])
+        to_free = np.full((len(idle), len(free)), np.inf)
+        to_free[moved] = self._metres(starts, places[: len(free)])
+        for row, one in zip(to_free, idle, strict=True):
+            row[[stop == self._given_up.get(one.name) for stop in free]] = np.inf
+        # Until the spots near a robot are known, it would leave its lane for one that is far away.
+        surveyed = {n for n, name in zip(moved, nearby, strict=True) if self._is_surveyed(name)}
         is_able = np.array([[one.can_do(kind, config) for kind in kinds] for one in idle])
         remoteness = np.where(is_able, np.minimum(to_origin[len(free) :], 1e6), 1e6) @ shares
         is_seated = np.array(
@@ -97,20 +124,25 @@ class WaitingPlaces:
         )
         resting = np.lexsort((remoteness, is_seated))[wanted:].tolist()
         is_able[resting] = False
+        flows, here = Flows(roadmap, walks), [one.pose for one in idle]
+        crosses = flows.are_crossed(here, places[: len(free)])
+        turns = (np.array([*map(separation, here, own)]) > AWAY_M) & bool(walks)
         coverage = Coverage(
             shares=shares / shares.sum(),
             to_origin=to_origin,
             from_others=from_others,
-            walks=walks,
+            walks=to_free,
             clashes=self._clashes(places)[:, : len(free)],
             is_able=is_able,
             is_in_the_way=np.array(
                 [
-                    n in moved and not (x.name in posts or self._is_aside(x.pose))
+                    n in surveyed and not (x.name in posts or self._is_aside(x.pose))
                     for n, x in enumerate(idle)
                 ]
             ),
-            busy=busy,
+            busy=np.array([busy[one] for one in origins]),
+            hindrance=np.where(flows.pass_by(places, self._apart_m), HINDRANCE_M, 0.0),
+            disturbance=DISTURBANCE_M * (1.0 * crosses + turns[:, None]),
         )
         posts |= {idle[n].name: free[place] for n, place in coverage.moves(moved).items()}
         for one in (idle[n] for n in resting if n in moved and not is_seated[n]):
@@ -118,6 +150,26 @@ class WaitingPlaces:
             can_rest = one.can_do(SIT, config) and not one.motion.sits_on_floor
             if can_rest and (seat := self._seat(one, occupied)) is not None:
                 posts[one.name] = seat
+        return posts
+
+    def kept(
+        self, idle: Sequence[Worker], orders: Mapping[RobotId, IdleOrder], now: float
+    ) -> dict[RobotId, Stop]:
+        """Return the posts at which robots stand, or to which they still walk. A robot that has
+        made room, or has been held up, does not go on, so its post is free for another."""
+        posts, before, self._seen = {}, self._seen, {}
+        self._given_up = {x.name: self._given_up[x.name] for x in idle if x.name in self._given_up}
+        for one in idle:
+            if (post := orders.get(one.name, IdleOrder()).post) is None:
+                continue
+            seen = before.get(one.name)
+            if seen is None or seen[0] != post or separation(seen[1], one.pose) > AT_PLACE_M:
+                seen = post, one.pose, now
+            self._seen[one.name] = seen
+            if abs(now - seen[2]) > STANDS_S and separation(one.pose, self._pose(post)) > AWAY_M:
+                self._given_up[one.name] = post
+            else:
+                posts[one.name] = post
         return posts
 
     def dock_detour_s(self, robot: Worker, orders: Mapping[Origin, float]) -> float:
@@ -162,23 +214,43 @@ class WaitingPlaces:
         }
         return min((x for x in walks if walks[x] < math.inf), key=walks.__getitem__, default=None)
 
-    def _around(self, names: Sequence[str]) -> list[Stop]:
-        new = (x for x in names if x not in self._near and x in self._roadmap.places)
+    def _around(self, names: Sequence[str], queued: Collection[str]) -> list[Stop]:
+        """Return the spots near some places, and a second row near those that need a queue."""
+        new = (name for name in names if not self._is_surveyed(name))
         for name in itertools.islice(new, MOST_SURVEYED):
             self._near[name] = self._survey(self._roadmap.places[name])
-        return list(dict.fromkeys(stop for name in names for stop in self._near.get(name, ())))
+        heads = [self._roadmap.places[name] for name in queued]
+        stops = [x for name in sorted(queued) for row in self._near.get(name, ()) for x in row]
+        others = (
+            x
+            for name in names
+            if name in self._near
+            for x in itertools.chain(*self._near[name][: 1 + bool(queued)])
+        )
+        stops += (
+            one
+            for one in others
+            if one.place or all(separation(one.pose, at) > QUEUE_M for at in heads)
+        )
+        return list(dict.fromkeys(stops))
 
-    def _survey(self, anchor: Pose2D) -> list[Stop]:
-        """The nearest parking places, and spots beside the lanes that face the anchor."""
+    def _is_surveyed(self, name: str) -> bool:
+        return name in self._near or name not in self._roadmap.places
+
+    def _survey(self, anchor: Pose2D) -> tuple[list[Stop], list[Stop]]:
+        """The nearest parking places and spots beside the lanes, and then further spots. A spot
+        faces the anchor, and leaves room to work at every station."""
         config, places = self._config, self._roadmap.places
         bays = sorted(config.parking, key=lambda name: separation(places[name], anchor))
-        spots = filter(self._is_aside, config.spots.near(anchor) if config.spots else ())
-        facing = (
+        stations = [places[name] for name in config.stations if name in places]
+        spots = [
             Pose2D(at.x, at.y, round(math.atan2(anchor.y - at.y, anchor.x - at.x), 2), at.level)
-            for at in itertools.islice(spots, NEAR_EACH)
-        )
-        stops = [*(Stop(place=x) for x in bays[:NEAR_EACH]), *(Stop(pose=at) for at in facing)]
-        return [stop for stop in stops if self._can_stay_at(self._pose(stop))]
+            for at in (config.spots.near(anchor) if config.spots else ())
+            if self._is_aside(at) and not any(_crowds(at, one) for one in stations)
+        ]
+        first = [*map(Stop, bays[:NEAR_EACH]), *(Stop(pose=at) for at in spots[:NEAR_EACH])]
+        second = [Stop(pose=at) for at in spots[NEAR_EACH:] if self._can_stay_at(at)]
+        return [stop for stop in first if self._can_stay_at(self._pose(stop))], second
 
     def _can_stay_at(self, at: Pose2D) -> bool:
         book, level = self._roadmap.rules.local, self._roadmap.on_level(at).level
@@ -209,3 +281,13 @@ class WaitingPlaces:
 
     def _pose(self, stop: Stop) -> Pose2D:
         return self._roadmap.pose_of(stop) or stop.pose
+
+
+def _crowds(at: Pose2D, station: Pose2D) -> bool:
+    """Whether a robot would stand too near a station, or behind it, where the equipment is. One
+    that works from there may also be shut in by those that come after it."""
+    metres = separation(at, station)
+    behind_m = (at.x - station.x) * math.cos(station.yaw) + (at.y - station.y) * math.sin(
+        station.yaw
+    )
+    return metres < AT_STATION_M or (metres < QUEUE_M and behind_m > AT_PLACE_M)

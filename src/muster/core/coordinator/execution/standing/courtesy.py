@@ -11,7 +11,7 @@ from __future__ import annotations
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.ledger.ledger import Ledger
 from muster.core.traffic.spots import STAY_M, STEP_M
-from muster.core.types import Pose2D, separation
+from muster.core.types import IdleOrder, Pose2D, separation
 
 AT_STATION_M = 1.2
 """[m] from a station's place within which a robot keeps a person from working there."""
@@ -35,6 +35,9 @@ def spot_out_of_the_way(
         and separation(config.home, here) < STAY_M
     ):
         return None
+    post = ledger.duty.idle_orders.get(config.me, IdleOrder()).post
+    if post and not post.place and separation(post.pose, here) < STEP_M:
+        return None  # The leader has chosen it clear of stations.
     stations = _stations_that_need_a_person(config, ledger)
 
     def is_in_way(at: Pose2D) -> bool:
