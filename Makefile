@@ -13,7 +13,7 @@ SOLVERS := build/bench/solvers
 OPERATORS := build/mutants/operators
 FLEET := build/bench/fleet
 GAZEBO := gz-sim8 gz-sim8-python gz-math7-python python=3.11
-BENCHMARKS := api breadth campaign consensus allocation awards recovery inference learning simulation operators rollout trust talk scale sites startup traffic planner hand_over vda5050 shift radio jobs rounds interruptions loads dispatch month people sight python_calls
+BENCHMARKS := api breadth campaign consensus allocation awards recovery inference learning simulation operators rollout trust talk scale sites startup traffic planner hand_over vda5050 shift radio jobs totes rounds interruptions loads dispatch month people sight python_calls
 
 # A Python that somebody asked for is used as it is; else a better one may be picked (tools/bootstrap).
 THIS_PYTHON := $(if $(filter command environment,$(firstword $(origin PYTHON))),--this-python)

@@ -79,6 +79,7 @@ SHORT_RUNS = (
     short_run(
         'learning', '--quick', '', ('duration_error', 'federated_vs_local'), (pytest.mark.physics,)
     ),
+    short_run('totes', '--quick', '', ('worst_of_bound', 'failed_tasks', 'violations')),
     short_run('loads', '--quick', '', ('false_done', 'table_wrong', 'unfinished')),
     short_run('month', '--quick', '', ('loads_wrong', 'memory_late_vs_early')),
     short_run(
