@@ -35,7 +35,7 @@ class Site:
     def __init__(self):
         self.ledger, self.twin = Ledger(), Ledger()
         self.counts = {name: one.count for name, one in CONFIGS.items()}
-        self.moved = set()
+        self.moved, self.chosen = set(), 0
         for command in (
             c.EnableFeatures(SUPPORTED, 1),
             c.JoinRobot('r', 1, 1),
@@ -45,7 +45,9 @@ class Site:
 
     def apply(self, command):
         self.twin.restore(self.ledger.encode())
-        assert self.twin.apply(command) == self.ledger.apply(command)
+        result = self.ledger.apply(command)
+        assert self.twin.apply(command) == result
+        return result
 
     def submit(self, key, rng):
         source, between, goal = rng.sample(STOPS, 3)
@@ -56,6 +58,13 @@ class Site:
                 key, TaskSpec(kind='mission', steps=steps, priority=rng.choice((1, 200))), 1.0
             )
         )
+
+    def choose(self, task, rng):
+        """Propose any stations for any step, as a leader with an old view might."""
+        stations, is_due = tuple(rng.sample(sorted(CONFIGS), 4)), rng.random() < 0.7
+        steps = range(len(task.spec.steps))
+        choices = (c.StationChoice(task.id, task.attempt, n, 0, stations, is_due) for n in steps)
+        self.chosen += len(self.apply(c.ChooseStations(tuple(choices))).changes)
 
     def advance(self, task):
         """Do what a robot would do next."""
@@ -80,6 +89,15 @@ class Site:
 
 @pytest.mark.parametrize('seed', range(30))
 def test_no_station_is_overfilled_or_overdrawn(seed):
+    assert play(seed).moved
+
+
+@pytest.mark.parametrize('first', range(0, 12, 4))
+def test_neither_does_a_choice_of_stations_overfill_or_overdraw_one(first):
+    assert sum(play(seed, choices=2).chosen for seed in range(first, first + 4))
+
+
+def play(seed, choices=0):
     rng, site = random.Random(seed), Site()
     for turn in range(150):
         ledger, chance = site.ledger, rng.random()
@@ -98,8 +116,10 @@ def test_no_station_is_overfilled_or_overdrawn(seed):
             site.apply(c.EndTask(task.id, task.attempt, 'r', Outcome.STOPPED))
         else:
             site.advance(task)
+        for one in [x for x in ledger.open_tasks() if x.id in ledger.job_records][:choices]:
+            site.choose(one, rng)
         assert {name: one.count for name, one in ledger.stations.items()} == site.counts
         before = ledger.waiting_tasks()
         site.apply(c.ReviewStations(1.0))
         assert ledger.waiting_tasks() == before, 'a task was left waiting for a free station'
-    assert site.moved
+    return site

@@ -163,13 +163,13 @@ def step_spec(mission: TaskSpec, step: Step, index: int) -> TaskSpec:
 
 
 def is_later(progress: Progress, known: Progress | None) -> bool:
-    """Attempt numbers grow over all squads, so any two reports of progress have an order."""
-    return known is None or (progress.attempt, progress.step) > (known.attempt, known.step)
+    """Whether a report of progress follows the known one."""
+    return known is None or progress.key > known.key
 
 
 def is_same_step(progress: Progress, known: Progress | None) -> bool:
     """Both are of one step in one attempt."""
-    return known is not None and (progress.attempt, progress.step) == (known.attempt, known.step)
+    return known is not None and progress.key == known.key
 
 
 def step_in_words(steps: Sequence[Step], index: int) -> str:

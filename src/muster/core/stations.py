@@ -229,6 +229,12 @@ def may_stay(step: Step) -> bool:
     return step.may_stay or step.transfer in TRANSFERS or step.command in ('dispense', 'ingest')
 
 
+def may_change_station(step: Step) -> bool:
+    """Return whether a step may be stopped and begun again at another station of its group."""
+    has_rules = step.once or step.timeout_s or step.when or step.into
+    return step.kind == DROP and not has_rules and any(stop.group for stop in step.stops)
+
+
 def steps_of(spec: TaskSpec) -> tuple[Step, ...]:
     """Return a mission's steps, or any other task as one step."""
     return spec.steps or _as_step(spec.kind, tuple(spec.stops), spec.parameters)

@@ -339,6 +339,15 @@ class Progress(_Sparse, frozen=True, kw_only=True):
     """Of the step before. The ledger adds it to the task's."""
     action: Step | None = None
     """What the robot is to do, if the ledger has decided that. It passes one with a status."""
+    asked: int = 0
+    """How often the robot has stopped this step, in order to ask for a better station."""
+    is_outdated: bool = False
+    """A better station has become free, so the robot may ask again."""
+
+    @property
+    def key(self) -> tuple[int, int, int]:
+        """Attempt numbers grow over all squads, so any two reports of progress have an order."""
+        return self.attempt, self.step, self.asked
 
 
 TEAM = 'team'

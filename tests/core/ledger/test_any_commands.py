@@ -30,6 +30,7 @@ from muster.core.ledger.commands import (
     AwardTasks,
     BeginTask,
     CancelTask,
+    ChooseStations,
     ClearFloor,
     ClearStep,
     Command,
@@ -100,6 +101,7 @@ from muster.core.ledger.commands import (
     SetVehicle,
     SplitUnit,
     StartRollout,
+    StationChoice,
     SteerLearning,
     SteerRollout,
     StepTime,
@@ -263,6 +265,9 @@ class Dice:
             ReturnTask: lambda: ReturnTask(task, number(0, 3), why, at),
             FollowLanes: lambda: FollowLanes(one(((), (DOCKS,))), at),
             OrderRound: lambda: OrderRound(task, number(0, 3), one(((), (0,), (1, 0)))),
+            ChooseStations: lambda: ChooseStations(
+                *[(StationChoice(task, number(0, 3), 1, 0, DOCKS, True, number(0, 1)),)] * 2
+            ),
             EndClosure: lambda: EndClosure(ClosureEnd(DOCKS, at), at),
             SetBlockers: lambda: SetBlockers(
                 one(((), (Blocker(robot, 'lost', Pose2D(1.0, 2.0), (DOCKS,)),))), at

@@ -105,6 +105,18 @@ LEDGER_EVENTS = {
     'outcome_unknown': EventKind(
         'leader', 'A `once` step was cut short, and somebody must decide it', severity='warning'
     ),
+    'station_chosen': EventKind(
+        'leader',
+        'A step gets another `station` of its group, for a shorter walk',
+        severity='debug',
+        data='`station`, `step`',
+    ),
+    'station_offered': EventKind(
+        'leader',
+        'A nearer `station` has become free, and the robot may stop its step to ask for that',
+        severity='debug',
+        data='`station`, `step`',
+    ),
     'task_blocked': EventKind('leader', 'The task waits for a station'),
     'claims_freed': EventKind(
         'leader', 'No body works on an ended task any more, so its stations are free'

@@ -72,6 +72,28 @@ class OrderRound(msgspec.Struct, frozen=True, tag='order_round'):
     order: tuple[int, ...]
 
 
+class StationChoice(msgspec.Struct, frozen=True, array_like=True):
+    """Stations for one stop that names a group, the best first."""
+
+    task_id: TaskId
+    attempt: int
+    step: int
+    stop: int
+    stations: tuple[str, ...]
+    is_due: bool = False
+    """No later choice follows, so it may take a station that another task does not need yet."""
+    asked: int = 0
+    """`Progress.asked` of the robot that has stopped this step."""
+
+
+class ChooseStations(msgspec.Struct, frozen=True, tag='choose_stations'):
+    """The leader has found stations that cause a shorter walk than the claimed ones."""
+
+    choices: tuple[StationChoice, ...]
+    offers: tuple[StationChoice, ...] = ()
+    """For steps that are under way. Their robots are only told to ask again."""
+
+
 class CancelTask(msgspec.Struct, frozen=True, tag='cancel'):
     request_id: RequestId
     task_id: TaskId
@@ -899,6 +921,7 @@ Command: TypeAlias = (
     SubmitTask
     | CancelTask
     | OrderRound
+    | ChooseStations
     | AmendTask
     | TakeBackTask
     | SetLane

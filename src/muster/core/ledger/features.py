@@ -117,6 +117,8 @@ class Feature(enum.IntFlag):
     """`TaskSpec.any_order`, the command `OrderRound`, and `Schedule.after_success_s`."""
     LOAD_KINDS = enum.auto()
     """`TaskSpec.load_kind`, and the command `SetHiddenLoads`."""
+    CHOICES = enum.auto()
+    """The command `ChooseStations`, and `Progress.asked`."""
 
 
 _ALL = sum(Feature)

@@ -108,7 +108,8 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
         changes.append(Change('task_started', task.id, task.attempt, task.robot))
     result = progress.result.after(task.result) if progress.result else task.result
     if task.progress is not None and task.progress.attempt == progress.attempt:
-        changes += finish_step(state, task, progress.result, command.at)
+        is_left = task.progress.step != index
+        changes += finish_step(state, task, progress.result, command.at) if is_left else []
     elif task.progress is not None and is_top and state.all_have(Feature.KEPT_FACTS):
         _note_reached(state, task, task.progress)
     task = state.move(state.tasks[task.id], task.state, progress=progress, result=result)
@@ -256,7 +257,7 @@ def next_attempt(
         return from_step(spec, 0), None
     # No robot stands at the step any more, so there is nothing to confirm. A squad still has to
     # report it.
-    kept = progress if task.order else cleared(progress)
+    kept = replace(progress if task.order else cleared(progress), is_outdated=False)
     is_by_robot = state is not None and not (task.hand_over or progress.robot in state.vehicles)
     if state is not None and is_by_robot and state.all_have(Feature.JOBS):
         spec = replace(spec, steps=with_deliveries_done(spec.steps, done))

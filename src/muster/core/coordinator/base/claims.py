@@ -151,7 +151,7 @@ def _key(claim: Claim) -> _Key:
             report += ' kept' * cargo.is_kept
             return type(claim), f'{claim.task_id} {report}', cargo.attempt
         case NoteStep(progress=progress):
-            return type(claim), f'{claim.task_id} {progress.step}', claim.attempt
+            return type(claim), f'{claim.task_id} {progress.step} {progress.asked}', claim.attempt
         case DescribeRobot(robot=robot):
             return type(claim), robot, 0
         case _:

@@ -33,6 +33,7 @@ from muster.core.missions import (
     step_spec,
     timeout_in_words,
 )
+from muster.core.stations import may_change_station
 from muster.core.types import (
     ASKED,
     CONFIRM,
@@ -45,9 +46,12 @@ from muster.core.types import (
     StepStatus,
     TaskResult,
     TaskSpec,
+    separation,
 )
 from muster.core.waits import Wait, WaitKind
 
+NEARLY_THERE_M = 2.5
+"""[m] from its station within which a robot does not stop for a better one."""
 _AT_FIRST = {CONFIRM: Wait(WaitKind.CONFIRMATION), MEET: Wait(WaitKind.PARTNER)}
 
 
@@ -76,6 +80,8 @@ class MissionRun:
         """The body has had a walk of `clear` in place of the current step."""
         self._is_called_back = False
         """It has been told to end that walk, because the step may go ahead."""
+        self._asked, self._is_asking = 0, False
+        """`Progress.asked`, and whether the body has been told to stop for the next time."""
         self._last_result: TaskResult | None = None
         self._unable = ''
         """Why this robot cannot do the steps that an amendment has added."""
@@ -95,6 +101,7 @@ class MissionRun:
             return None
         if self._is_body_busy:
             self._watch_timeout(elapsed_s)
+            self._watch_station()
             return None
         if running.stopping_because:
             return self._end(Outcome.STOPPED, running.stopping_because)
@@ -196,6 +203,24 @@ class MissionRun:
             self._has_timed_out = True
             self._outbox.stop(StopTask(running.task_id, running.attempt, 'the step has timed out'))
 
+    def _watch_station(self) -> None:
+        """Stop the walk to a station if a better one is free, unless the robot is nearly there."""
+        running, state, known = self.running, self._state, self._clearance()
+        if known is None or not known.is_outdated or self._is_asking or self.lost_load:
+            return
+        goal = self._config.roadmap.pose_of(self._current().stops[-1])
+        is_walking = not (running.is_suspended or state.displacement or running.worked_s)
+        is_far = goal is not None and separation(state.report.pose, goal) > NEARLY_THERE_M
+        if is_walking and is_far and state.help.request is None and not running.stopping_because:
+            self._is_asking = True
+            self._outbox.stop(
+                StopTask(running.task_id, running.attempt, 'a better station is free')
+            )
+
+    def _has_stopped_to_ask(self, event: SkillEnded) -> bool:
+        is_stopped = event.outcome is Outcome.STOPPED
+        return self._is_asking and is_stopped and not self.running.stopping_because
+
     def _current(self) -> Step:
         return self._action or self._steps[self._index]
 
@@ -237,6 +262,7 @@ class MissionRun:
         if self.clear.is_walking:
             self._end_walk(Outcome.STOPPED)
             return
+        self._is_asking = False
         running, task = self.running, self._ledger.tasks[self.running.task_id]
         steps = list(task.spec.steps)
         steps[self._index] = self._action or steps[self._index]
@@ -246,6 +272,7 @@ class MissionRun:
         step = step_for_body(self._config, self._ledger, task, self._index, step)
         self._is_body_busy, running.wait = True, None
         spec = step_spec(running.spec, step, self._index)
+        spec = replace(spec, keeps_load=spec.keeps_load or may_change_station(step))
         self._outbox.start(StartTask(running.task_id, running.attempt, spec, repeat))
 
     def is_unconfirmed(self, now: float) -> bool:
@@ -266,6 +293,8 @@ class MissionRun:
         """Whether a step has failed, and its own rules say how the mission goes on."""
         if self.clear.is_walking:
             return self._goes_on_after_walk(event)
+        if self._has_stopped_to_ask(event):
+            return True
         step, event = self._current(), self._as_judged(event)
         has_failed = event.outcome is Outcome.TASK_FAILED or event.help_cause == STUCK
         if not has_failed or self.running.stopping_because or event.help_cause == ASKED:
@@ -305,7 +334,12 @@ class MissionRun:
             goes_on = self._goes_on_after_walk(event)
             self._end_walk(event.outcome)
             return None if goes_on else replace(event, detail=f'{self._words()}: {event.detail}')
+        asks, self._is_asking = self._has_stopped_to_ask(event), False
         self._is_body_busy, event = False, self._as_judged(event)
+        if asks:
+            self._asked, self._has_walked = self._asked + 1, True
+            self._note()
+            return None
         result = event.result and event.result.of_step(self.step, self._current().name)
         if event.outcome is Outcome.SUCCEEDED:
             return self._advance(event.detail, result)
@@ -328,7 +362,7 @@ class MissionRun:
         self._index += 1
         self.running.has_worked = False  # The ledger keeps the steps that are done.
         self._waits_since, self._action, self._failures, self._repeat = None, None, 0, 0
-        self._last_result, self._has_walked = result, False
+        self._last_result, self._has_walked, self._asked = result, False, 0
         self._note(result)
         return None
 
@@ -351,7 +385,8 @@ class MissionRun:
             self.running.activity = f'{self._words()}: {activity}'
 
     def _progress(self) -> Progress:
-        return Progress(step=self._index, attempt=self.running.attempt, robot=self._config.me)
+        attempt, me = self.running.attempt, self._config.me
+        return Progress(step=self._index, attempt=attempt, robot=me, asked=self._asked)
 
     def _words(self) -> str:
         return step_in_words(self._steps, self._index)

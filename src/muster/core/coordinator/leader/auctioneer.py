@@ -40,6 +40,7 @@ from muster.core.coordinator.leader.backups import Backups
 from muster.core.coordinator.leader.delegation import Closing, Delegation
 from muster.core.coordinator.leader.lots import Lots
 from muster.core.coordinator.leader.recall import displacements, recalls, recalls_for_room
+from muster.core.coordinator.leader.station_chooser import CHOICE_KEY
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
 from muster.core.coordinator.planning.site_rules import rules_around_load
@@ -53,6 +54,8 @@ from muster.core.services.interface import Services
 from muster.core.types import Instant, Outlook, RobotId, Severity, TaskId, TaskState
 
 _KEY = 'award'
+_AWAITED = _KEY, CHOICE_KEY
+"""The entries that the next auction waits for."""
 DEFERRED = 'the allocator has not assigned it yet'
 PLAIN_BIDS = 8
 """Most that a leader works out itself while kernels are not compiled: an auction must not keep it
@@ -147,7 +150,7 @@ class Auctioneer:
         elif self._auction is not None:
             if self._auction.is_over(self._alive(now), now.steady):
                 self._close(self._auction, now)
-        elif now.steady >= self._next_at and not self._replica.is_under_way(_KEY):
+        elif now.steady >= self._next_at and not any(map(self._replica.is_under_way, _AWAITED)):
             if self._gathers(now):
                 return
             self._gathers_until = None

@@ -26,6 +26,7 @@ from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.hidden_loads import HiddenLoadWatch
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.leader.round_planner import RoundPlanner
+from muster.core.coordinator.leader.station_chooser import CHOICE_KEY, StationChooser
 from muster.core.coordinator.leader.timekeeper import Timekeeper
 from muster.core.coordinator.planning.hopeless import hopeless
 from muster.core.coordinator.planning.planner import Planner
@@ -41,6 +42,7 @@ from muster.core.ledger.commands import (
     EndClosure,
     NoteHelp,
     NoteStartUp,
+    NoteStep,
     SetBlockers,
     SetIdleOrders,
 )
@@ -113,6 +115,7 @@ class LeaderTerm(abc.ABC):
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s, outbox.warn)
         self._hidden_loads = HiddenLoadWatch(replica.ledger, config.load_kinds)
         self._rounds = RoundPlanner(replica.ledger)
+        self._stations = StationChooser(config, replica.ledger, lambda: self._workers(time.now))
         self._house_kept_at = -math.inf
         self._planner = Planner(config, replica.ledger)
         parts = config, replica, outbox, self._planner, time.now, group, is_top
@@ -138,6 +141,8 @@ class LeaderTerm(abc.ABC):
         """A command took effect: publish its changes, and answer the operator."""
         for change, data in result.told():
             self._publish(change, data)
+        if self._is_top:
+            self._stations.applied(result)
         if result.response is not None:
             self._outbox.reply(result.response)
 
@@ -154,7 +159,17 @@ class LeaderTerm(abc.ABC):
                 self._replica.propose(f'fail {one.task_id} {one.attempt}', one)
             if self._is_top:
                 self._keep_house_for_the_team(now)
+        may_choose = self._is_top and not self._replica.is_under_way(CHOICE_KEY)
+        if may_choose and (choices := self._stations.due()):
+            self._replica.propose(CHOICE_KEY, choices)
         self._allocate(now)
+
+    def _propose_step(self, key: str, note: NoteStep) -> None:
+        """Record the step that a robot has reached, behind the choice of its station."""
+        may_choose = self._is_top and not self._replica.is_under_way(key)
+        if may_choose and (choices := self._stations.for_step(note)):
+            self._replica.propose(f'{CHOICE_KEY} {key}', choices)
+        self._replica.propose(key, note)
 
     def _is_ready(self) -> bool:
         """Whether this leader knows all that was committed before it, and the time."""

@@ -214,7 +214,9 @@ class Leadership(LeaderTerm):
                 subject = f'{claim.task_id} {cargo.attempt} {cargo.step} {cargo.left_at}'
                 subject += f' {cargo.number} {cargo.event}'
             case NoteStep(progress=progress):
-                subject = f'{claim.task_id} {claim.attempt} {progress.step}'
+                key = f'NoteStep {claim.task_id} {claim.attempt} {progress.key}'
+                self._propose_step(key, claim)
+                return
             case DescribeRobot():
                 subject = robot
             case _:

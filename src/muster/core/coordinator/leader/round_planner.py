@@ -18,7 +18,7 @@ from muster.core.ledger.task_index import ROUND
 from muster.core.rounds import stops_of_visits
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.shortest_round import shortest_round
-from muster.core.types import Pose2D, TaskId
+from muster.core.types import Pose2D, RobotId, TaskId
 
 SLICE_US = 8000
 """[µs] of search in one slice. It is estimated and not timed, so that simulations repeat."""
@@ -52,19 +52,20 @@ class RoundPlanner:
         ends = [roadmap.pose_of(visit[end]) for end in (0, -1) for visit in visits]
         order: Sequence[int] = range(len(visits))
         if len(visits) > 1 and len(poses := [x for x in ends if x is not None]) == len(ends):
-            order = yield from _shortest(poses, list(self._starts(task)), roadmap)
+            starts = list(starts_for(self._ledger, task.spec.robot))
+            order = yield from _shortest(poses, starts, roadmap)
         while True:
             yield OrderRound(task.id, task.attempt, tuple(order))
 
-    def _starts(self, task: Task) -> Iterator[Pose2D]:
-        """Yield where the robots stand that may get the task."""
-        ledger, named = self._ledger, task.spec.robot
-        holds = [(k, x) for k, x in ledger.floor.items() if k == named or not named]
-        free = [(k, x) for k, x in holds if k not in ledger.vehicles and not ledger.held_by(k)]
-        for _, hold in islice(free or holds, MOST_PER_SLICE):
-            at, level = hold.strips[-1].line[0], hold.strips[-1].level
-            if math.isfinite(abs(at)):
-                yield Pose2D(at.real, at.imag, 0.0, level)
+
+def starts_for(ledger: Ledger, named: RobotId) -> Iterator[Pose2D]:
+    """Yield where the robots stand that may get a task, which may name its robot."""
+    holds = [(k, x) for k, x in ledger.floor.items() if k == named or not named]
+    free = [(k, x) for k, x in holds if k not in ledger.vehicles and not ledger.held_by(k)]
+    for _, hold in islice(free or holds, MOST_PER_SLICE):
+        at, level = hold.strips[-1].line[0], hold.strips[-1].level
+        if math.isfinite(abs(at)):
+            yield Pose2D(at.real, at.imag, 0.0, level)
 
 
 def _shortest(

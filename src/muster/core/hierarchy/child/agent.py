@@ -175,7 +175,7 @@ class Agent:
             homes = FollowHomes(grant.elsewhere, now.node)
             self.unit.replica.propose(f'homes {fingerprint(grant.elsewhere)}', homes)
         for task_id, progress in grant.cleared:
-            key = f'clear {task_id} {progress.attempt} {progress.step}'
+            key = f'clear {task_id} {progress.key} {progress.is_outdated}'
             task = ledger.tasks.get(task_id)
             if task is not None and task.progress != progress:
                 self._follow_steps(task)

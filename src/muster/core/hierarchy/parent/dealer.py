@@ -30,6 +30,7 @@ from muster.core.allocation.priority import may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.leader.station_chooser import CHOICE_KEY
 from muster.core.coordinator.planning.backlog_plan import is_loose
 from muster.core.coordinator.planning.batch import BatchWindow
 from muster.core.coordinator.planning.site_rules import body_of, rules_around_load
@@ -61,6 +62,8 @@ REST_S = 3.0
 GATHERING_S = 0.35
 """[s] for the rest of a batch to arrive, before any of it is given out."""
 _KEY = 'deal'
+_AWAITED = _KEY, CHOICE_KEY
+"""The entries that the next auction waits for."""
 
 Company = tuple[Task, ...]
 """Tasks that set out together, or one that does not."""
@@ -145,7 +148,7 @@ class Dealer:
             if not self._round.asked or now.steady >= self._round.closes_at:
                 one, self._round = self._round, None
                 self._deal(one.companies, one.costs, now)
-        elif now.steady >= self._next_at and not self._replica.is_under_way(_KEY):
+        elif now.steady >= self._next_at and not any(map(self._replica.is_under_way, _AWAITED)):
             self._open(now)
         is_calm = self._round is None and not self._replica.is_under_way(_KEY)
         if is_calm and now.steady < self._next_at:

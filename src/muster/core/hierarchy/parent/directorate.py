@@ -288,7 +288,7 @@ class Directorate(LeaderTerm):
         for task_id, order, progress in report.steps:
             note = NoteStep(task_id, order, unit, progress, now.node)
             if missions.is_news(self._ledger, note):
-                self._replica.propose(f'step {task_id} {progress.attempt} {progress.step}', note)
+                self._propose_step(f'step {task_id} {progress.key}', note)
         for news in report.news:
             self._note(unit, news, now)
         self._reports[unit] = report
@@ -463,9 +463,11 @@ class Directorate(LeaderTerm):
         self._outbox.send(self.attendance.contacts[unit], grant)
 
     def _cleared(self, report: UnitReport) -> tuple[tuple[TaskId, Progress], ...]:
-        """Of the steps that a unit waits for, those that this ledger has cleared."""
+        """Of the steps that a unit waits for, those that this ledger has cleared; and those
+        for which a better station has become free."""
         held = (one for one in report.steps if self._ledger.holds(report.unit, *one[:2]))
-        return tuple(
+        begun = ((x.id, x.progress) for x in self._ledger.held_by(report.unit))
+        return tuple((k, x) for k, x in begun if x is not None and x.is_outdated) + tuple(
             (task_id, known)
             for task_id, _, progress in held
             if (known := self._ledger.tasks[task_id].progress) is not None

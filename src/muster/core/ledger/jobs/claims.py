@@ -104,6 +104,26 @@ class ClaimTable:
         turn = 1 + max((one[0].turn for one in self._turns.values()), default=0)
         return tuple(replace(x, turn=turn) if is_new and x.wanted in later else x for x in bound)
 
+    def move(
+        self, task_id: TaskId, visits: Sequence[Visit], position: int, name: str
+    ) -> tuple[Visit, ...]:
+        """Return the visits with one of them, and those that stay with it, at another station.
+        The result is empty if that station is not free for them all."""
+        moved, group = list(visits), visits[position].wanted
+        if any(one.station == name and not one.is_over for one in visits):
+            return ()
+        for index in range(position, len(visits)):
+            visit, earlier = visits[index], moved[:index]
+            if visit.wanted != group or not visit.station:
+                continue
+            if index > position and not stays_with(visit, earlier):
+                break
+            is_taken = self._turns and self._is_promised(task_id, name, visit)
+            if is_taken or self.obstacle(task_id, name, visit, earlier):
+                return ()
+            moved[index] = _at(visit, name)
+        return tuple(moved)
+
     def _may_queue(self, visits: Sequence[Visit], reserved: Collection[str]) -> bool:
         """Return False if a task that has begun may yet ask for one of these stations: for an
         optional step, or for one that a takeover repeats after the station was left."""
@@ -228,10 +248,8 @@ class ClaimTable:
         return is_younger and wait is not None and (wait.blocked_by, wait.detail) == (name, IN_USE)
 
     def _candidates(self, task: Task, visit: Visit, earlier: Sequence[Visit]) -> list[str]:
-        """A mission stays with one member of a group, until it repeats a pick or a drop there."""
-        before = [one for one in earlier if one.wanted == visit.wanted and one.station]
-        if before and (visit.action == 'use' or before[-1].action != visit.action):
-            return [before[-1].station]
+        if station := stays_with(visit, earlier):
+            return [station]
         members = members_of(visit.wanted, self._configs)
         lacking: set[str] = set()
         if visit.action == 'take' and visit.loads and self._follows_moves:
@@ -261,6 +279,14 @@ class ClaimTable:
         visits = [one for one in visits if one.station]
         for name in dict.fromkeys(one.station for one in visits if not one.is_over):
             self._visits[name][task_id] = [one for one in visits if one.station == name]
+
+
+def stays_with(visit: Visit, earlier: Sequence[Visit]) -> str:
+    """Return the station that an earlier visit has decided. A mission stays with one member of a
+    group, until it repeats a pick or a drop there."""
+    before = [one for one in earlier if one.wanted == visit.wanted and one.station]
+    is_tied = before and (visit.action == 'use' or before[-1].action != visit.action)
+    return before[-1].station if is_tied else ''
 
 
 def _has_several_machines(state: LedgerState, task: Task) -> bool:

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from muster.core.ledger.features import Feature
 from muster.core.ledger.heirs import keep_job
 from muster.core.ledger.jobs import lines, reach, stock
+from muster.core.ledger.jobs.choice import send_to_stations
 from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
 from muster.core.ledger.jobs.exclusion import (
     OCCUPIED,
@@ -38,7 +39,7 @@ from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import Applied, Change, JobRecord, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import TRANSFERS
-from muster.core.missions import CLEANUP_OF, from_step, has_rules
+from muster.core.missions import CLEANUP_OF, has_rules
 from muster.core.queues import MOST_OVERTAKEN, Rank, rank
 from muster.core.stations import OUT_OF_SERVICE, Visit, members_of, steps_of
 from muster.core.types import StepStatus, TaskHold, TaskId, TaskState
@@ -436,15 +437,7 @@ class _Review:
             state.needs_job_review |= any(one.turn and not one.station for one in before)
             state.job_records[task.id] = replace(state.job_records[task.id], visits=visits)
             self._table.record(task.id, visits)
-        steps = list(steps_of(task.spec))
-        for visit in (one for one in visits if one.station and one.stop >= 0):
-            stops = list(steps[visit.step].stops)
-            stops[visit.stop] = replace(stops[visit.stop], place=visit.station)
-            steps[visit.step] = replace(steps[visit.step], stops=tuple(stops))
-        if tuple(steps) != steps_of(task.spec):
-            field = {'steps': tuple(steps)} if task.spec.steps else {'stops': steps[0].stops}
-            spec = from_step(replace(task.spec, **field), task.spec.first_step)
-            state.move(task, task.state, spec=spec)
+        send_to_stations(state, task, visits)
 
     def _set_wait(self, task: Task, wait: Wait | None) -> None:
         before = self._state.job_records[task.id].wait

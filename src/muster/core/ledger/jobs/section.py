@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from muster.core.ledger.commands import ConfirmTask, ReviewStations
+from muster.core.ledger.commands import ChooseStations, ConfirmTask, ReviewStations
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs import reports
+from muster.core.ledger.jobs.choice import choose_stations
 from muster.core.ledger.jobs.table import JobTable
 from muster.core.ledger.section import (
     KEPT,
@@ -61,7 +62,11 @@ SECTION = Section(
         Field('job_records', KEPT, JobTable.stored, JobTable),
         *fields(LOST, 'stopping', 'duty.holds', 'duty.occupied'),
     ),
-    rules={ConfirmTask: reports.confirm, ReviewStations: reports.review_stations},
+    rules={
+        ConfirmTask: reports.confirm,
+        ReviewStations: reports.review_stations,
+        ChooseStations: choose_stations,
+    },
     renamed=None,
     time_stepped=_keep_waits,
     restored=_doubt_stations,

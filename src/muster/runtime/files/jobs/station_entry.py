@@ -20,7 +20,7 @@ class StationEntry(Strict):
     capacity: int = Field(default=1, ge=1, le=1_000_000)
     """The number of loads that it holds."""
     group: str = Field(default='', pattern='^([a-z][a-z0-9_]{0,30})?$')
-    """A stop that names the group gets any of its stations that is free."""
+    """A stop that names the group gets the free station with the shortest walk."""
     reported: bool = False
     """[Equipment](docs/reference/equipment.md) or your program reports its state, which is
     `unknown` until then."""
