@@ -68,7 +68,8 @@ def follow_duty(state: LedgerState, command: FollowDuty) -> Applied:
     if new is None or old is None or new.since != old.since:
         state.restarted, state.crashed_at = {}, {}
     before, state.duty = state.duty, command.duty
-    routine = {name: getattr(before, name) for name in ('idle_orders', 'stops', 'hidden_loads')}
+    fields = 'idle_orders', 'stops', 'hidden_loads', 'edition'
+    routine = {name: getattr(before, name) for name in fields}
     same = msgspec.structs.replace(state.duty, number=before.number, **routine)
     if same == before and any(getattr(state.duty, k) != x for k, x in routine.items()):
         return Applied()  # This happens with most tasks, and is no news for operators.
