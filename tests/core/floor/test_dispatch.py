@@ -67,6 +67,18 @@ def test_a_robot_near_a_corridor_goes_before_one_that_asked_earlier_from_far_awa
     assert crowd.finish(29 / SPEED) == ['near', 'far']
 
 
+def test_a_new_plan_is_improved_before_its_first_grant():
+    """The robot that is planned last would otherwise set out for a waiting spot."""
+    crowd = Crowd(site({'a': -4, 'b': 20}, walls=CORRIDOR.walls))
+    crowd.add('far', -4, 20)
+    crowd.add('near', 16 + 1.15j, 4 + 2.3j)
+    crowd.run(0.5)
+    controller = crowd.controller
+    last = controller.dispatcher.last_step(controller.walkers['near'])
+    assert crowd.answer('near').number == 1
+    assert last.ends - crowd.now < 18 / SPEED
+
+
 @pytest.mark.parametrize('idle', [(10,), (8, 10, 12), (18,)])
 def test_idle_robots_make_room_and_bystanders_stay(idle):
     crowd = Crowd(CORRIDOR)

@@ -178,11 +178,22 @@ class Dispatcher:
                 return
             walker.state.planned_at = now
         self._pass_at = math.inf
+        self._review_new(unserved)
         for walker in sorted(served, key=lambda one: (one.state.plans_at, one.rank)):
             if work.slices >= REVIEW_SLICES:
                 return
             if self.serves_goals(walker):
                 self._try(self._review, walker)
+
+    def _review_new(self, walkers: Sequence[Walker]) -> None:
+        """Try each kind of attempt on the plans of this round. Such a plan yields to all others,
+        and its first steps cannot change once they are granted."""
+        for _ in improvement.ATTEMPTS:
+            for walker in walkers:
+                if self._work.slices >= REVIEW_SLICES:
+                    return
+                if self.serves_goals(walker):
+                    self._try(self._review, walker)
 
     def _due(self, queue: Sequence[Walker]) -> list[Walker]:
         """Those of the robots without a plan to their goals that are due. Nobody jumps the queue,
