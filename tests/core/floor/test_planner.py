@@ -12,8 +12,11 @@ from tests.plane import gap, pose
 from tests.small_sites import CORRIDOR, STREET, site
 
 from muster.core import kernel
+from muster.core.floor.config import FloorConfig
 from muster.core.floor.kernels import warm
 from muster.core.floor.messages import FloorRequest
+from muster.core.floor.people import PeopleConfig
+from muster.core.floor.people_speed import seconds_lost
 from muster.core.floor.planning import improvement
 from muster.core.floor.planning.arc_costs import ArcCosts
 from muster.core.floor.planning.long_waits import waiting_query
@@ -24,6 +27,7 @@ from muster.core.floor.work import SliceSpentError, Work
 from muster.core.queues import Urgency
 from muster.core.site.rules import RouteConditions
 from muster.core.types import OBSTACLE, Blocker
+from muster.runtime.site_traffic import floor_graph_of
 
 from . import test_graph
 from .desk import Desk, graph_of, strip
@@ -174,6 +178,18 @@ def test_a_robot_crosses_before_a_convoy_unless_that_delays_an_urgent_one(priori
     improvement.review(plans.planner, me)
     assert (plans.table.ends(plans.table.plans['me'][-1]) < 104) == crosses_first
     assert [plans.route('first'), plans.route('second')] == routes
+
+
+@pytest.mark.parametrize(('start', 'person'), [(4.9 + 0.3j, 6.1 + 0.7j), (4.3 - 0.8j, 5.7 - 0.2j)])
+def test_a_route_from_off_the_graph_avoids_the_field_of_somebody_who_stands(start, person):
+    plans, rule = Plans(), PeopleConfig(field_m=1.0)
+    graph = floor_graph_of(STREET, FloorConfig(), rule)
+    me = plans.add('me', start, goals=[12], people=strip(person, room_m=0))
+    planner = Planner(graph, plans.table, plans.controller.walkers, Work())
+    planner.now = plans.now
+    line = [start, *(step.b for step in planner.search(planner.query(me)))]
+    assert 12 in line
+    assert seconds_lost(line, [person], me.request.speed, graph.config, rule) < 0.5
 
 
 def test_no_route_is_planned_and_nobody_makes_room_while_the_kernels_load():

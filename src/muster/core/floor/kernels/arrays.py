@@ -150,7 +150,7 @@ QUERY = _record(
     }
 )
 STAGE = _record({'goal': 'i4', 'later_s': 'f8', 'later_m': 'f8'})
-LINK = _record({'tail': 'i4', 'head': 'i4'})
+LINK = _record({'tail': 'i4', 'head': 'i4', 'delay_s': 'f8'})
 SPOT = _record(
     {'query': 'i8', 'closed': 'i4', 'finished': 'i4', 'first': 'i4', 'last': 'i4', 'toll_s': 'f8'}
 )

@@ -318,6 +318,8 @@ def _expand(
         if state.heading != 0 and length > 0.0:
             turn = 1.0 - dot(walk, state.heading) / length
         walk_s = (metres[arc] if arc >= 0 else length) / query.speed
+        if arc < 0:
+            walk_s += scratch.links[index - count].delay_s
         turn_s = TURN_S * (turn + math.sqrt(abs(turn)) / 3)
         later_s = _estimate(
             query, scratch.stages, scratch.links, to_goals, to_rest_s, to, state.stage

@@ -40,6 +40,13 @@ class PeopleCosts:
         graph, rule = self._graph, self._rule(people.room_m)
         return seconds_lost(line, graph.line(people), request.speed, graph.config, rule)
 
+    def link_delay_s(self, request: FloorRequest, a: complex, b: complex) -> float:
+        """Return the same for a walk between the graph and a point off it, as an arc has it."""
+        if request.people is None:
+            return 0.0
+        self._work.add(ARC_US)
+        return min(self.seconds_lost(request, (a, b)), IMPASSABLE_S)
+
     def add_to(self, metres: Floats, people: Strip, speed: float) -> None:
         """Add the time that is lost on each arc, as metres of walking."""
         for at in self._graph.line(people):

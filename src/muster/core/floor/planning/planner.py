@@ -122,6 +122,7 @@ class Planner:
             room_m=walker.room_m,
             train=last.train and last.train.to(last.b),
             load_half_m=walker.pair.half_m if walker.pair else 0.0,
+            delay_s=partial(self.costs.people.link_delay_s, request),
         )
 
     def forbidden(self, walker: Walker) -> Ints:

@@ -77,6 +77,9 @@ class Query:
     """Half the width of that pair's load."""
     clears: Sequence[Step] = ()
     """The route of another robot, which that pair is to leave."""
+    delay_s: Callable[[complex, complex], float] = lambda a, b: 0.0
+    """[s] that people add to a walk between the graph and a point off it. For arcs, `costs`
+    includes that."""
 
     def exits(self, graph: FloorGraph, point: complex) -> list[int]:
         """The spots to which the robot can walk from a point off the graph."""
@@ -172,8 +175,9 @@ class Search:
         scratch.stages['goal'][: len(query.goals)] = numbers[:-1]
         if extra:
             scratch.points[: len(extra)] = extra
-        if links:
-            scratch.links[: len(links)] = links
+        for row, link in enumerate(links):
+            a, b = (graph.spots[x] if x < count else extra[x - count] for x in link)
+            scratch.links[row] = (*link, query.delay_s(a, b))
         return extra, numbers[-1], len(links)
 
     def _steps(self, query: Query, extra: list[complex], last: int) -> list[Step]:
