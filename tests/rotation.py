@@ -3,7 +3,7 @@
 
 """Says which tests take turns. `tests/sweeps.py` runs one case of each group.
 
-The long tests of a folder are sorted by duration and cut into groups of six or twelve, so every
+The long tests of a folder are sorted by duration and cut into groups of eight or sixteen, so every
 turn takes about equally long. Those that are left over form groups across folders, since a smaller
 group would run its tests more often. A test that has not been measured yet does not rotate.
 
@@ -15,7 +15,7 @@ from collections import defaultdict
 
 from tests.durations import seconds_of
 
-TURNS, RARE_TURNS = 6, 12
+TURNS, RARE_TURNS = 8, 16
 """The size of a group, and of one whose tests are `RARE`. Only a sweep of seeds is larger."""
 SHORTEST_S = 0.3
 """No shorter test rotates, apart from further seeds."""
@@ -37,6 +37,7 @@ EVERY_TURN = (
     'formats/',
     'inputs/test_blind_gaps.py',
     'jobs/test_interrupted_jobs.py',
+    'jobs/test_station_choice.py',
     'jobs/test_stations.py',
     'jobs/test_step_rules.py',
     'loads/test_deliveries.py::test_an_unrecognised_load_is_reported_where_it_lies',
@@ -84,7 +85,7 @@ RARE = (
     'ros/test_shared_inference.py',
     'ros/test_typed_',
 )
-"""Tests that run once in twelve turns if they rotate, unless `NOT_RARE` finds their subject."""
+"""Tests that run once in sixteen turns if they rotate, unless `NOT_RARE` finds their subject."""
 NOT_RARE = re.compile(r'stop|evacuat|rehears')
 
 ONE_OF = {

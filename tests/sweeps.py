@@ -39,7 +39,7 @@ def pytest_addoption(parser):
     parser.addoption(
         '--show-turns',
         action='store_true',
-        help='run nothing, but list the size of the next 12 turns, and the tests that they miss',
+        help='run nothing, but list the size of the next 16 turns, and the tests that they miss',
     )
 
 
@@ -98,6 +98,6 @@ def sweep(request, breadth):
     """`for seed in sweep(range(8), soak=range(100))` tries one of the eight, or all hundred."""
     if request.config.getoption('no_rotation'):
         return lambda cases, soak=(): breadth(cases, soak=soak or cases)
-    # A test that runs in every sixth turn would otherwise meet only every sixth seed.
+    # A test that runs in every eighth turn would otherwise meet only every eighth seed.
     number = request.node.stash.get(ROUND, turn())
     return lambda cases, soak=(): breadth([choose(cases, number)], soak=soak or cases)

@@ -94,6 +94,7 @@ def test_a_robot_turns_to_a_nearer_station_unless_it_is_nearly_there(
 
 
 @pytest.mark.slow
+@pytest.mark.sweep
 @pytest.mark.parametrize('after_s', [0.0, 0.03, 0.1])
 def test_a_change_of_leader_while_a_robot_turns_loses_no_load(tmp_path, after_s):
     rack = {'slot_1': {'group': 'rack'}, 'press': {'group': 'rack', 'count': 1}}

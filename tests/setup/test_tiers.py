@@ -243,11 +243,11 @@ def test_both_runs_of_the_background_part_count(run_tier, tmp_path, failing):
 
 
 def test_long_tests_take_turns_unless_they_are_asked_for(marked, tmp_path):
-    add_marked_tests(tmp_path, 'background', 13)
-    write_durations(tmp_path, [*[9, 1] * 6, 0.2])
-    assert marked('slow', turn=1) == marked('slow', turn=7) == [2, 3, 12]
-    assert marked('slow', '-k', 'marked') == marked('slow', '--no-rotation') == list(range(13))
-    assert marked('soak', '-k', 'marked') == list(range(12))
+    add_marked_tests(tmp_path, 'background', 17)
+    write_durations(tmp_path, [*[9, 1] * 8, 0.2])
+    assert marked('slow', turn=1) == marked('slow', turn=9) == [2, 3, 16]
+    assert marked('slow', '-k', 'marked') == marked('slow', '--no-rotation') == list(range(17))
+    assert marked('soak', '-k', 'marked') == list(range(16))
 
 
 def test_a_sweep_of_seeds_runs_one_in_each_turn_and_all_in_the_soak_tier(marked, tmp_path):

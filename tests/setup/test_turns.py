@@ -15,11 +15,11 @@ from tests.sweeps import choose
 
 @pytest.mark.slow
 @pytest.mark.background
-def test_twelve_turns_run_every_test_apart_from_further_seeds(repository):
+def test_sixteen_turns_run_every_test_apart_from_further_seeds(repository):
     command = [sys.executable, '-m', 'pytest', '--show-turns', '-q', '-p', 'no:cacheprovider']
     lines = subprocess.check_output(command, cwd=repository, text=True).splitlines()
     sizes = [int(line.split()[2]) for line in lines if line.startswith('turn ')]
-    assert len(sizes) == 12 and min(sizes) > 10_000
+    assert len(sizes) == 16 and min(sizes) > 10_000
     assert [line for line in lines if line.startswith('missed')] == []
 
 
@@ -41,9 +41,9 @@ class Item:
 )
 def test_a_test_of_a_small_family_runs_no_more_often_than_others(monkeypatch, name, runs):
     monkeypatch.setattr(rotation, 'seconds_of', lambda _: 1.0)
-    items = [Item(name.format(number // 3, number)) for number in range(12)]
+    items = [Item(name.format(number // 4, number)) for number in range(16)]
     groups = rotation.groups_of(items)
-    ran = Counter(choose(group, turn) for group in groups for turn in range(12))
+    ran = Counter(choose(group, turn) for group in groups for turn in range(16))
     assert ran == dict.fromkeys(items, runs)
 
 
