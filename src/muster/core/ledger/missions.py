@@ -257,7 +257,7 @@ def next_attempt(
         return from_step(spec, 0), None
     # No robot stands at the step any more, so there is nothing to confirm. A squad still has to
     # report it.
-    kept = replace(progress if task.order else cleared(progress), is_outdated=False)
+    kept = progress if task.order else cleared(progress)
     is_by_robot = state is not None and not (task.hand_over or progress.robot in state.vehicles)
     if state is not None and is_by_robot and state.all_have(Feature.JOBS):
         spec = replace(spec, steps=with_deliveries_done(spec.steps, done))

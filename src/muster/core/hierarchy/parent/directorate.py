@@ -466,8 +466,9 @@ class Directorate(LeaderTerm):
         """Of the steps that a unit waits for, those that this ledger has cleared; and those
         for which a better station has become free."""
         held = (one for one in report.steps if self._ledger.holds(report.unit, *one[:2]))
-        begun = ((x.id, x.progress) for x in self._ledger.held_by(report.unit))
-        return tuple((k, x) for k, x in begun if x is not None and x.is_outdated) + tuple(
+        tasks = self._ledger.held_by(report.unit)
+        begun = ((x.id, x.progress) for x in tasks if x.progress and x.includes(x.progress.attempt))
+        return tuple((k, x) for k, x in begun if x.is_outdated) + tuple(
             (task_id, known)
             for task_id, _, progress in held
             if (known := self._ledger.tasks[task_id].progress) is not None
