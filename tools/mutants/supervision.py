@@ -66,7 +66,7 @@ SUPERVISION = (
     ),
     Mutant(
         'replaces a backup before the new one is on the disk',
-        'runtime/backup/whole_file.py',
+        'runtime/whole_file.py',
         'os.fsync(descriptor)',
         'pass',
         ('tests/runtime/backup/test_file.py',),

@@ -19,6 +19,7 @@ from pathlib import Path
 from types import FunctionType
 
 from muster.core import kernel
+from muster.runtime.whole_file import replace_file
 
 
 @cache
@@ -56,9 +57,4 @@ def _copy_if_newer(index: Path, folder: Path) -> None:
     if own.exists() and own.stat().st_mtime >= index.stat().st_mtime:
         return
     for file in (*index.parent.glob(f'{index.stem}.*.nbc'), index):
-        part = folder / f'{file.name}.{os.getpid()}.part'
-        try:
-            shutil.copyfile(file, part)
-            part.replace(folder / file.name)
-        finally:
-            part.unlink(missing_ok=True)
+        replace_file(folder / file.name, file.read_bytes())

@@ -13,6 +13,7 @@ import msgspec
 from muster.core import formats
 from muster.core.health.handicaps import Handicap
 from muster.core.types import UNREADABLE
+from muster.runtime.whole_file import replace_file
 
 NAME = 'limits.json'
 
@@ -48,9 +49,8 @@ class LimitsFile:
         if sources == self._saved:
             return
         if sources:
-            draft = self._path.with_suffix('.part')
-            draft.write_bytes(msgspec.json.encode(_Content(dict(sources))))
-            draft.replace(self._path)
+            data = msgspec.json.encode(_Content(dict(sources)))
+            replace_file(self._path, data, is_durable=False)
         else:
             self._path.unlink(missing_ok=True)
         self._saved = dict(sources)

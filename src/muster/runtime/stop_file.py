@@ -17,8 +17,8 @@ from muster.core.formats import STOPS, version_of
 from muster.core.stops.keeper import StopKeeper
 from muster.core.stops.table import NO_STOPS, Stops
 from muster.core.types import UNREADABLE, RobotId, StorageError
-from muster.runtime.backup.whole_file import replacing
 from muster.runtime.size_limit import read_limited
+from muster.runtime.whole_file import replacing
 
 FILE_NAME = 'stops.json'
 

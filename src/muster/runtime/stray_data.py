@@ -18,12 +18,12 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from muster.core.types import StorageError
-from muster.runtime.backup.whole_file import replacing
 from muster.runtime.brake import Brake
 from muster.runtime.data_folder import STOP_FILES, holds_data, layouts_of
 from muster.runtime.paths import user_path
 from muster.runtime.stop_file import FILE_NAME, read_stops
 from muster.runtime.storage.wal_files import SUFFIX
+from muster.runtime.whole_file import replacing
 
 RECORD = 'strays.json'
 """In the robot's folder: the time of the last change of each stray folder that was dealt with."""

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import math
+import os
 import re
-import uuid
 from collections.abc import Mapping
-from contextlib import suppress
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +17,7 @@ import yaml
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import World
+from muster.runtime.whole_file import open_replacement
 
 PLAIN = re.compile(r'[A-Za-z_][A-Za-z0-9_./-]*')
 KEYWORDS = frozenset(('y', 'n', 'yes', 'no', 'on', 'off', 'true', 'false', 'null'))
@@ -68,25 +69,20 @@ def write_files(contents: Mapping[Path, bytes]) -> None:
     ConfigurationError
         one cannot be written; files that were there are unchanged.
     """
-    drafts: dict[Path, Path] = {}
     path = Path()
     try:
-        for path, data in contents.items():
-            if path.exists() and not path.is_file():  # a device or a pipe cannot be replaced
-                path.write_bytes(data)
-                continue
-            path.resolve().parent.mkdir(parents=True, exist_ok=True)
-            drafts[path] = path.resolve().with_name(f'.muster-{uuid.uuid4().hex}')
-            drafts[path].write_bytes(data)
-            if path.exists():
-                drafts[path].chmod(path.stat().st_mode)
-        for path, draft in drafts.items():
-            draft.replace(path.resolve())
+        with ExitStack() as drafts:
+            for path, data in contents.items():
+                if path.exists() and not path.is_file():  # a device or a pipe cannot be replaced
+                    path.write_bytes(data)
+                    continue
+                path.resolve().parent.mkdir(parents=True, exist_ok=True)
+                file = drafts.enter_context(open_replacement(path.resolve()))
+                file.write(data)
+                file.flush()
+                if path.exists():
+                    os.fchmod(file.fileno(), path.stat().st_mode)
     except OSError as error:
         raise ConfigurationError(
             f'{path}: cannot be written ({error.strerror}); choose another place'
         ) from error
-    finally:
-        for draft in drafts.values():
-            with suppress(OSError):
-                draft.unlink()

@@ -15,7 +15,7 @@ from muster.core.ledger.history import Archive, Event
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import ConfigurationError, StorageError
 from muster.runtime.backup.file import may_replace, reading, writing
-from muster.runtime.backup.whole_file import replacing
+from muster.runtime.whole_file import replacing
 
 MEMBERS = {
     'ledger': Ledger().encode(),

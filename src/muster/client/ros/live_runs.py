@@ -25,6 +25,7 @@ from muster.client.errors import NoTeamError
 from muster.core.types import ConfigurationError
 from muster.runtime.processes.isolation import RANGE, simulation_environment
 from muster.runtime.processes.run_folder import run_folder as run_folder
+from muster.runtime.whole_file import replace_file
 
 DOMAINS = range(1, 102)
 """Domain ids whose ports lie below those that Linux hands out to clients; 0 is everybody's
@@ -128,10 +129,7 @@ class LiveRuns:
                 allows_network=allows_network,
                 process_start=_process_start(me.pid),
             )
-            # Whole or not at all: another process may be reading.
-            draft = path.with_suffix('.part')
-            draft.write_bytes(msgspec.json.encode(run))
-            draft.replace(path)
+            replace_file(path, msgspec.json.encode(run), is_durable=False)
         try:
             yield run
         finally:

@@ -31,6 +31,7 @@ from muster.core.formats import FIELD, RECORDING
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.channel import Channel, offered
 from muster.dashboard.recording.definitions import definition
+from muster.runtime.whole_file import open_replacement
 
 METADATA = 'muster'
 """Name of the metadata record that states the format version."""
@@ -173,10 +174,9 @@ def mend(path: Path) -> None:
         if it is damaged otherwise.
     """
     refuse_newer(path)
-    draft = path.with_suffix('.part')
     schemas: dict[int, int] = {}
     channels: dict[int, int] = {}
-    with draft.open('wb') as file, _damage_told(path):
+    with open_replacement(path) as file, _damage_told(path):
         writer = _writer(file)
         for record in _records(path):
             match record:
@@ -199,7 +199,6 @@ def mend(path: Path) -> None:
                         publish_time=record.publish_time,
                     )
         writer.finish()
-    draft.replace(path)
 
 
 def _writer(file: BinaryIO) -> Writer:

@@ -14,6 +14,7 @@ import msgspec
 
 from muster.client.team_state import TeamState
 from muster.dashboard.traffic.meter import Measured, TrafficMeter
+from muster.runtime.whole_file import replace_file
 
 SAVE_S = 5.0
 
@@ -46,7 +47,6 @@ class TrafficFile:
                 if saved.position[0] <= team.term and saved.position[1] <= team.commit_index:
                     meter.go_on_from(saved.measured, time.time() - saved.at)
             elif is_last or (state.is_led and state.clock() - self._saved_at >= SAVE_S):
-                self._saved_at, draft = state.clock(), path.with_suffix('.part')
+                self._saved_at = state.clock()
                 saved = _Saved(time.time(), (team.term, team.commit_index), meter.measured())
-                draft.write_bytes(msgspec.json.encode(saved))
-                draft.replace(path)
+                replace_file(path, msgspec.json.encode(saved))

@@ -48,6 +48,7 @@ from muster.runtime.storage import reserve
 from muster.runtime.storage.system_calls import SystemCalls
 from muster.runtime.storage.wal_files import make_folder
 from muster.runtime.storage.wal_report import refuse_newer_log
+from muster.runtime.whole_file import open_replacement
 
 MARKER = 'format.json'
 _MARKED = {'sites': SITE_STORE, 'results': RESULT_STORE}
@@ -265,16 +266,5 @@ def _write(path: Path, content: object, is_durable: bool) -> None:
 def write_whole(path: Path, data: bytes, is_durable: bool = True) -> None:
     """Replace a file atomically. A write that fails leaves nothing behind."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    draft = path.with_suffix('.new')
-    try:
-        with draft.open('wb') as file:
-            file.write(data)
-            if is_durable:
-                file.flush()
-                os.fsync(file.fileno())
-        draft.replace(path)
-    except OSError:
-        draft.unlink(missing_ok=True)
-        raise
-    if is_durable:
-        SystemCalls().sync_folder(path.parent)
+    with open_replacement(path, is_durable=is_durable, draft=path.with_suffix('.new')) as file:
+        file.write(data)

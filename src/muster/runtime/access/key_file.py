@@ -10,7 +10,6 @@ it is told without a word of what it holds.
 from __future__ import annotations
 
 import contextlib
-import os
 import stat
 from pathlib import Path
 
@@ -20,6 +19,7 @@ from muster.core import formats
 from muster.core.trust.keys import TeamKeys
 from muster.core.types import UNREADABLE, ConfigurationError
 from muster.runtime.size_limit import read_limited
+from muster.runtime.whole_file import replace_file
 
 OWNER_ONLY = 0o600
 
@@ -63,15 +63,8 @@ def write_keys(path: Path, keys: TeamKeys) -> None:
         formats.KEYS.check(formats.version_of(read_limited(path)), path)
     fields = {formats.FIELD: formats.KEYS.version, **msgspec.structs.asdict(keys)}
     content = msgspec.json.format(msgspec.json.encode(fields)) + b'\n'
-    fresh = path.with_name(f'{path.name}.new')
     try:
-        fresh.unlink(missing_ok=True)
-        number = os.open(fresh, os.O_WRONLY | os.O_CREAT | os.O_EXCL, OWNER_ONLY)
-        with os.fdopen(number, 'wb') as file:
-            file.write(content)
-            file.flush()
-            os.fsync(number)
-        fresh.replace(path)
+        replace_file(path, content, OWNER_ONLY)
     except OSError as error:
         raise ConfigurationError(f'{path}: cannot be written ({error.strerror})') from error
 

@@ -15,7 +15,6 @@ import enum
 import fcntl
 import hashlib
 import hmac
-import os
 import re
 import secrets
 from collections.abc import Iterator, Mapping
@@ -26,6 +25,7 @@ import msgspec
 from muster.core.formats import OPERATORS, version_of
 from muster.core.types import UNREADABLE, ConfigurationError
 from muster.runtime.size_limit import read_limited
+from muster.runtime.whole_file import PRIVATE, replace_file
 
 NAME = re.compile(r'[a-z][a-z0-9_-]{0,31}')
 _SCRYPT = {'n': 2**14, 'r': 8, 'p': 1}
@@ -149,7 +149,7 @@ class OperatorsFile:
             operators = dict(self.all())
             yield operators
             content = msgspec.json.encode(_Contents(OPERATORS.version, operators))
-            write_secret(self.path, msgspec.json.format(content))
+            replace_file(self.path, msgspec.json.format(content), PRIVATE)
 
 
 @contextlib.contextmanager
@@ -171,17 +171,6 @@ def _decode(path: Path) -> dict[str, Operator]:
     if version == 1:
         return msgspec.json.decode(content, type=dict[str, Operator])
     return msgspec.json.decode(content, type=_Contents).operators
-
-
-def write_secret(path: Path, content: bytes) -> None:
-    """Write a file that only its owner can read, as a whole or not at all."""
-    draft = path.with_suffix('.part')
-    draft.unlink(missing_ok=True)
-    with os.fdopen(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), 'wb') as file:
-        file.write(content)
-        file.flush()
-        os.fsync(file.fileno())
-    draft.replace(path)
 
 
 def _digest(token: str, salt: bytes) -> bytes:

@@ -12,7 +12,6 @@ the leader has refused.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Annotated
@@ -29,6 +28,7 @@ from muster.core.types import (
 )
 from muster.runtime.access.signing_key import decode_versioned, request_content
 from muster.runtime.size_limit import read_limited
+from muster.runtime.whole_file import replace_file
 
 FRESH_S = 60.0
 """[s] of team time for which a signed request is valid. Within it, the ledger's record of request
@@ -64,13 +64,8 @@ def read_signers(path: Path) -> dict[str, Signer]:
 def write_signers(path: Path, signers: Mapping[str, Signer]) -> None:
     """Replace the file atomically; ConfigurationError if it cannot be written."""
     content = msgspec.json.format(msgspec.json.encode(_Content(SIGNING.version, dict(signers))))
-    draft = path.with_name(f'{path.name}.new')
     try:
-        with draft.open('wb') as file:
-            file.write(content + b'\n')
-            file.flush()
-            os.fsync(file.fileno())
-        draft.replace(path)
+        replace_file(path, content + b'\n')
     except OSError as error:
         raise ConfigurationError(f'{path} cannot be written ({error.strerror})') from error
 

@@ -18,8 +18,9 @@ import msgspec
 
 from muster.core.formats import WEBHOOKS, version_of
 from muster.core.types import UNREADABLE, ConfigurationError
-from muster.runtime.access.operators import NAME, locked, write_secret
+from muster.runtime.access.operators import NAME, locked
 from muster.runtime.size_limit import read_limited
+from muster.runtime.whole_file import PRIVATE, replace_file
 
 SECRET_PREFIX = 'whsec_'
 MOST_WEBHOOKS = 32
@@ -115,4 +116,4 @@ class WebhooksFile:
             webhooks = self.all()
             yield webhooks
             content = msgspec.json.encode(_Contents(WEBHOOKS.version, webhooks))
-            write_secret(self.path, msgspec.json.format(content))
+            replace_file(self.path, msgspec.json.format(content), PRIVATE)

@@ -31,8 +31,8 @@ from muster.core.model_versions import ModelFile
 from muster.core.trust.keys import Key
 from muster.core.types import UNREADABLE, ConfigurationError, ProtocolError
 from muster.runtime.backup.signing import secrets_for, signatures
-from muster.runtime.backup.whole_file import replacing
 from muster.runtime.files.limits import MAX_BYTES
+from muster.runtime.whole_file import replacing
 
 MANIFEST, LEDGER, ARCHIVE = 'manifest.json', 'ledger', 'archive.json'
 SITES, RESULTS = 'sites', 'results'

@@ -29,7 +29,7 @@ import msgspec
 
 from muster.core.formats import GENERATION, version_of
 from muster.core.types import UNREADABLE, ConfigurationError, RobotId
-from muster.runtime.backup.whole_file import replacing
+from muster.runtime.whole_file import replacing
 
 FILE_NAME, SUPERSEDED = 'generation.json', 'superseded'
 _NUMBER = re.compile(r'[1-9][0-9]{0,14}')

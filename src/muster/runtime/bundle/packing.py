@@ -26,9 +26,9 @@ from pathlib import Path
 from typing import BinaryIO, cast
 
 from muster.core.types import ConfigurationError
-from muster.runtime.backup.whole_file import replacing
 from muster.runtime.bundle import installer
 from muster.runtime.files.share import share_folder
+from muster.runtime.whole_file import replacing
 
 GLIBC = 35
 """The minor version of the oldest glibc that is served, which is that of Ubuntu 22.04."""

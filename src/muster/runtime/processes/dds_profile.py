@@ -14,7 +14,6 @@ from __future__ import annotations
 import atexit
 import contextlib
 import hashlib
-import os
 import sys
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -36,6 +35,7 @@ from muster.runtime.processes.isolation import (
     uses_cyclone,
 )
 from muster.runtime.processes.run_folder import run_folder
+from muster.runtime.whole_file import replace_file
 
 if TYPE_CHECKING:
     from muster.runtime.files.team_file import Team
@@ -206,7 +206,6 @@ def _profile_variables(inherited: Mapping[str, str]) -> tuple[str, ...]:
 def _store(text: str, folder: Path) -> Path:
     """The file is named by its content, so processes share it, and none reads half of it."""
     path = folder / f'dds-{hashlib.sha256(text.encode()).hexdigest()[:16]}.xml'
-    draft = path.with_suffix(f'.{os.getpid()}')
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    draft.write_text(text)
-    return draft.replace(path)
+    replace_file(path, text.encode(), is_durable=False)
+    return path

@@ -7,11 +7,11 @@
 from __future__ import annotations
 
 import csv
+import io
 import itertools
 import math
-import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from html import escape
 from importlib.resources import files
 from pathlib import Path
@@ -19,6 +19,7 @@ from typing import TextIO
 
 from muster.client.exits import FailedError
 from muster.runtime.files.table import as_text
+from muster.runtime.whole_file import open_replacement
 from muster.scenarios.campaigns.analysis import smallest_teams
 from muster.scenarios.campaigns.campaign_file import (
     FIRST_METRICS,
@@ -79,15 +80,9 @@ def write_report(plan: Plan, store: Store, folder: Path, notes: Sequence[str] = 
 
 @contextmanager
 def _replacing(path: Path, encoding: str) -> Iterator[TextIO]:
-    """The former file stays until the new one is whole."""
-    draft = path.with_name(f'.{path.name}.{os.getpid()}')
-    try:
-        with draft.open('w', encoding=encoding, newline='') as file:
-            yield file
-        draft.replace(path)
-    finally:
-        with suppress(OSError):
-            draft.unlink()
+    with open_replacement(path) as file:
+        yield (text := io.TextIOWrapper(file, encoding, newline=''))
+        text.detach()
 
 
 def _csv(plan: Plan, store: Store) -> Iterator[list[object]]:

@@ -467,7 +467,9 @@ class Directorate(LeaderTerm):
         for which a better station has become free."""
         held = (one for one in report.steps if self._ledger.holds(report.unit, *one[:2]))
         tasks = self._ledger.held_by(report.unit)
-        begun = ((x.id, x.progress) for x in tasks if x.progress and x.includes(x.progress.attempt))
+        begun = (
+            (x.id, x.progress) for x in tasks if x.progress and x.includes(x.progress.attempt)
+        )
         return tuple((k, x) for k, x in begun if x.is_outdated) + tuple(
             (task_id, known)
             for task_id, _, progress in held
