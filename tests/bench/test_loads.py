@@ -93,6 +93,7 @@ ONCE_FAILED_WITH_ORDERS = {
     21963: 'the checker denied a wait for a confirmation that only the squad knew of',
     22131: 'two tasks waited for each other at a slot into which a load had fallen',
     22178: 'a squad kept a load for a cancelled task, although an operator had freed it',
+    22752: 'a checker counted the time without radio against a robot that had work again',
 }
 
 

@@ -26,6 +26,8 @@ class Track:
         """Identifies its task and step, but not the attempt: a new attempt is no progress."""
         self.stalled_s = 0.0
         """[s] that it has spent on this work since it last got on."""
+        self.cut_off_s = 0.0
+        """[s] of those in which it had no majority, and so could not work."""
         self.advanced_at = 0.0
         self.moved_at = self.heard_at = 0.0
         self.lives = 1
@@ -46,7 +48,7 @@ class Track:
             return
         self.stalled_s += period_s
         if work != self.work:
-            self.work, self._marks, self.stalled_s = work, [pose], 0.0
+            self.work, self._marks, self.stalled_s, self.cut_off_s = work, [pose], 0.0, 0.0
         if separation(self._marks[-1], pose) > STRIDE_M:
             if sum(separation(x, pose) < STRIDE_M for x in self._marks) <= 2 * PASSES:
                 self.advance(now)
@@ -60,4 +62,4 @@ class Track:
 
     def advance(self, now: float) -> None:
         """The work has got on."""
-        self.advanced_at, self.stalled_s = now, 0.0
+        self.advanced_at, self.stalled_s, self.cut_off_s = now, 0.0, 0.0

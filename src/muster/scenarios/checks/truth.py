@@ -199,6 +199,7 @@ class Truth:
                 track.heard_pose, track.heard_at = track.pose, self.now
             else:
                 track.lost_pose = track.heard_pose
+                track.cut_off_s += PERIOD_S * self.holds(name, Fact.AT_WORK)
                 self._note_loss(name)
         is_starting = run.links.changed_at <= PERIOD_S and self.now < STALLS_S
         if not is_starting and (run.terrain.obstacles or any(x not in ROUTINE for x, _ in facts)):

@@ -96,7 +96,8 @@ class StatedWaits:
     def _needs_cause(self, name: RobotId) -> bool:
         truth, track = self._truth, self._truth.tracks[name]
         if truth.holds(name, Fact.AT_WORK):
-            return track.stalled_s > CAUSE_S
+            excused_s = 0.0 if truth.holds(name, Fact.CUT_OFF) else track.cut_off_s
+            return track.stalled_s - excused_s > CAUSE_S
         home = truth.run.robots[name].config.home
         return (
             truth.holds(name, Fact.SENT_HOME)
