@@ -211,6 +211,7 @@ class MissionRun:
         goal = self._config.roadmap.pose_of(self._current().stops[-1])
         is_walking = not (running.is_suspended or state.displacement or running.worked_s)
         is_far = goal is not None and separation(state.report.pose, goal) > NEARLY_THERE_M
+        is_far &= not self._config.zones.at(state.report.pose)  # Others wait for a zone or a lift.
         if is_walking and is_far and state.help.request is None and not running.stopping_because:
             self._is_asking = True
             self._outbox.stop(
