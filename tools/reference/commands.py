@@ -27,13 +27,20 @@ PAGES = {
 COMMON = ('--url', '--json', '--timeout', '--request-id')
 GATHERING = ('task', 'robot')
 """Groups that give second names to other commands."""
+FEWEST_SHARED = 3
+"""Fewer repeated options than this are quicker to read again than to look up."""
+
+Row = tuple[str, str]
+"""The names of an option, and its meaning."""
+
+_FLAG = re.compile(r'--[\w-]+')
 
 
 def describe_commands(page: str) -> str:
     """Each command of a page: usage, other names, what it does, and its options."""
-    return '\n\n'.join(
-        block for names in _commands() if _page(names[0]) == page for block in _described(*names)
-    )
+    commands = [names for names in _commands() if _page(names[0]) == page]
+    described: dict[Row, str] = {}
+    return '\n\n'.join(block for names in commands for block in _described(described, *names))
 
 
 def describe_common_options() -> str:
@@ -76,7 +83,7 @@ def _page(context: click.Context) -> str:
 
 
 @functools.cache
-def _common() -> dict[tuple[str, str], str]:
+def _common() -> dict[Row, str]:
     """The usual row of each common option. A command with another one describes it itself."""
     rows = Counter(row for names in _commands() for row in _options(names[0]))
     return {
@@ -85,11 +92,14 @@ def _common() -> dict[tuple[str, str], str]:
     }
 
 
-def _options(context: click.Context) -> list[tuple[str, str]]:
+def _options(context: click.Context) -> list[Row]:
     return [_row(one, context) for one in context.command.params if isinstance(one, click.Option)]
 
 
-def _described(context: click.Context, *aliases: click.Context) -> Iterator[str]:
+def _described(
+    described: dict[Row, str], context: click.Context, *aliases: click.Context
+) -> Iterator[str]:
+    """One command. `described` names the first command of the page that has each option."""
     command, rows = context.command, _options(context)
     yield f'## {context.command_path}'
     usage = ' '.join(command.collect_usage_pieces(context))
@@ -99,13 +109,28 @@ def _described(context: click.Context, *aliases: click.Context) -> Iterator[str]
     yield from map(_paragraph, re.split(r'\n\s*\n', inspect.cleandoc(command.help or '')))
     if isinstance(command, click.Group):
         yield f'Commands: {", ".join(f"`{name}`" for name in command.list_commands(context))}.'
-    if own := [row for row in rows if row not in _common()]:
-        yield _table(own)
+    own = [row for row in rows if row not in _common()]
+    repeated = _repeated(own, described)
+    if new := [row for row in own if not any(row in group for group in repeated.values())]:
+        yield _table(new)
+        described.update({row: context.command_path for row in new if row not in described})
+    for other, group in repeated.items():
+        flags = ', '.join(f'`{flag}`' for names, _ in group for flag in _FLAG.findall(names))
+        yield f'Options as for [`{other}`](#{other.replace(" ", "-")}): {flags}.'
     if shared := [f'`{flag}`' for row, flag in _common().items() if row in rows]:
         yield f'[Common options](cli.md#common-options): {", ".join(shared)}.'
 
 
-def _table(rows: list[tuple[str, str]]) -> str:
+def _repeated(rows: list[Row], described: dict[Row, str]) -> dict[str, list[Row]]:
+    """The options to refer to instead of describing them again, by the command that has them."""
+    groups: dict[str, list[Row]] = {}
+    for row in rows:
+        if row in described:
+            groups.setdefault(described[row], []).append(row)
+    return {other: group for other, group in groups.items() if len(group) >= FEWEST_SHARED}
+
+
+def _table(rows: list[Row]) -> str:
     lines = (f'| {names} | {meaning} |' for names, meaning in rows)
     return '\n'.join(['| option | meaning |', '|---|---|', *lines])
 
@@ -119,7 +144,7 @@ def _paragraph(text: str) -> str:
     return f'{heading}\n\n```console\n{body}\n```'
 
 
-def _row(option: click.Option, context: click.Context) -> tuple[str, str]:
+def _row(option: click.Option, context: click.Context) -> Row:
     record = option.get_help_record(context)
     assert record is not None
     names, meaning = record
