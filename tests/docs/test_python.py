@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections import Counter
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +19,7 @@ from core.coordinator.team import Team
 from runtime.test_action_chunks import Robot
 from runtime.test_piloted import WORLD, Pilot
 
+from muster.client import Client
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.types import Outcome, Pose2D, RobotReport, Stop, TaskSpec
 from muster.execution.piloted import Getting, Leg
@@ -29,6 +31,7 @@ from .pages import DOCS, ROOT, all_blocks, blocks, relative
 
 SAMPLES = {
     'CONTRIBUTING.md': 2,
+    'README.md': 1,
     'docs/reference/api.md': 1,  # tests/api/test_real_team.py
     'docs/design/architecture.md': 1,
     'docs/guides/robot.md': 1,  # test_own_robot.py
@@ -64,6 +67,15 @@ def run(page: Path, number: int, **given: Any) -> dict[str, Any]:
 
 def test_each_sample_is_run_by_a_test() -> None:
     assert Counter(relative(one.page) for one in all_blocks('python')) == SAMPLES
+
+
+def test_the_program_of_the_readme_gives_a_team_work(
+    virtual_team: Any, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    transport = virtual_team('warehouse').transport()
+    monkeypatch.setattr('muster.Client', partial(Client, transport=transport))
+    run(ROOT / 'README.md', 0)
+    assert capsys.readouterr().out.startswith('DONE by g1_')
 
 
 def test_a_program_is_tested_against_a_virtual_team(virtual_team: Any) -> None:
