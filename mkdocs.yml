@@ -91,8 +91,7 @@ nav:
           - Launch files and processes: reference/processes.md
           - Parameters: reference/parameters.md
       - Sites:
-          - Roadmaps and checks: reference/sites.md
-          - Map formats: reference/importing.md
+          - Roadmaps and map formats: reference/sites.md
           - Areas and zones: reference/rules.md
           - Doors and lifts: reference/doors-and-lifts.md
           - Changing a site: reference/site-changes.md
@@ -106,7 +105,6 @@ nav:
           - Real bodies: reference/bodies.md
           - Unitree G1 and Booster T1: reference/humanoids.md
           - People: reference/people.md
-          - Batteries: reference/batteries.md
           - Gaps in the radio: reference/radio.md
           - Health: reference/health.md
           - Wheeled vehicles: reference/vehicles.md
@@ -117,7 +115,6 @@ nav:
           - Events: reference/events.md
           - Metrics: reference/metrics.md
           - Security: reference/security.md
-          - Backup and restore: reference/backup.md
           - Upgrade: reference/upgrading.md
       - Programming:
           - HTTP API and webhooks: reference/api.md
@@ -138,7 +135,6 @@ nav:
           - Gazebo: reference/gazebo.md
           - Shipped skills, failures and scenarios: reference/simulation.md
           - Campaigns: reference/campaigns.md
-          - Makers' gaits: reference/gaits.md
       - Models:
           - Inference: reference/inference.md
           - Cameras and detectors: reference/cameras.md

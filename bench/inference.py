@@ -5,7 +5,7 @@
 lost, how well robots walk by each of them and what they see, how long answers take that robots
 share, and how much sooner a model answers that is split.
 
-Figures: docs/reference/benchmarks.md. How each is measured: `README.md` in this folder.
+Figures, and how each is measured: `README.md` in this folder.
 """
 
 from __future__ import annotations

@@ -41,7 +41,7 @@ SAMPLES = {
     'docs/reference/allocators.md': 1,  # dispatch/test_allocators.py
     'docs/reference/extending.md': 6,  # the last two: test_own_cost.py
     'docs/reference/cameras.md': 1,
-    'docs/reference/inference.md': 2,
+    'docs/reference/inference.md': 1,
     'docs/reference/loads.md': 1,
     'docs/reference/policies.md': 1,
     'docs/reference/rollouts.md': 1,
@@ -164,11 +164,6 @@ def test_a_program_has_its_questions_answered(
     given = {'read_sensors': read_sensors, 'act': acts.append, 'stop': lambda: 'stop'}
     run(DOCS / page, 0, **given)
     assert len(acts) == 3
-
-
-def test_a_rung_may_be_a_program() -> None:
-    answer = run(DOCS / 'reference/inference.md', 1)['answer']
-    assert answer((np.array([[3.0, 1.0, 2.0]]),))[0].tolist() == [[1]]
 
 
 @pytest.mark.physics

@@ -30,8 +30,6 @@ MODELS = (
 )
 OF_OTHER_PROGRAMS = ('scrape_configs', 'ros__parameters')
 """Keys of the files of Prometheus and ROS."""
-SECTIONS = {'robots.txt': 'robots', 'places.txt': 'places'}
-"""By an example's title: the key under which the reader pastes it."""
 EXAMPLES = [
     pytest.param(block, id=f'{relative(block.page)}:{block.line}')
     for block in all_blocks('yaml')
@@ -80,8 +78,7 @@ def objections(text, folder):
 
 @pytest.mark.parametrize('block', EXAMPLES)
 def test_an_example_means_what_it_says(block, tmp_path):
-    text = f'{SECTIONS[block.title]}:\n{block.code}' if block.title in SECTIONS else block.code
-    assert objections(text, tmp_path) == []
+    assert objections(block.code, tmp_path) == []
 
 
 @pytest.mark.parametrize(

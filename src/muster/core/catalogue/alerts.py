@@ -46,8 +46,8 @@ TEAM_ALERTS = {
         'See where the robot stands, and [locate it](docs/reference/bodies.md#localisation)',
     ),
     'restored_tasks': AlertKind(
-        'Tasks that were open in a [backup](docs/reference/backup.md) wait for an operator',
-        'Check whether each task was done after the [backup](docs/reference/backup.md), then '
+        'Tasks that were open in a [backup](docs/guides/maintenance.md) wait for an operator',
+        'Check whether each task was done after the [backup](docs/guides/maintenance.md), then '
         '`muster interrupt TASK --resume` or `muster cancel TASK`',
     ),
     'robot_down': AlertKind(
@@ -136,7 +136,7 @@ MEMBER_ALERTS = {
         'Free space, lower `archive_days`, check the disk, or move the file away',
     ),
     'battery_low': AlertKind(
-        'The robot will [run flat](docs/reference/batteries.md#before-a-battery-is-empty) unless '
+        'The robot will [run flat](docs/guides/batteries.md#5-prepare-for-a-dead-dock) unless '
         'somebody helps; the text has the minutes left. It turns critical near the end',
         'Remove the cause that it names, such as a dock without power, or swap or charge the '
         'battery by hand',
@@ -318,7 +318,7 @@ MEMBER_ALERTS = {
     ),
     'shut_down': AlertKind(
         'In place of `no_leader` after a '
-        '[shutdown](docs/reference/operations.md#shut-down-for-the-night). Webhooks and metrics '
+        '[shutdown](docs/guides/shift.md#8-shut-down-for-the-night). Webhooks and metrics '
         'leave it out',
         'Nothing at night. In the morning, switch on the robots that it names',
         level='info',

@@ -68,7 +68,7 @@ class TermEntry(_Finite):
     (vx, vy, turning rate). By joint: `joint_pos`, `joint_pos_rel` (minus the default),
     `joint_vel`, `last_action`. By offset of the clock: `phase_sin`, `phase_cos`, or both as
     `phase_sin_cos`. Also `base_euler` (roll, pitch, and yaw in the map, from -π to π) and
-    [`python`](docs/reference/gaits.md#observations-in-python)."""
+    [`python`](docs/guides/robot-models.md#observations-in-python)."""
     select: tuple[Annotated[int, Field(ge=0)], ...] = ()
     """Indices of the values to take, in that order; by default all."""
     scale: float | tuple[float, ...] = 1.0

@@ -83,11 +83,11 @@ class Motion(Strict):
     """[0..1] Charge below which a robot stays on its dock although ordinary work waits."""
     sit_below: float = Field(default=0.0, ge=0, lt=1)
     """[0..1] Charge with which a robot that cannot charge is to [sit off the
-    lanes](docs/reference/batteries.md#before-a-battery-is-empty); below `battery_reserve`. 0: it
+    lanes](docs/guides/batteries.md#5-prepare-for-a-dead-dock); below `battery_reserve`. 0: it
     stays where it is."""
     swap_s: float = Field(default=0.0, ge=0)
-    """[s] Duration of a [battery swap](docs/reference/batteries.md#swapping) at a dock, which
-    replaces `charge_w`. 0: docks charge."""
+    """[s] Duration of a [battery swap](docs/guides/batteries.md#4-or-swap-batteries) at a dock,
+    which replaces `charge_w`. 0: docks charge."""
     swap_by_hand: bool = False
     """A person swaps the battery, and is called by an alert."""
     sits_on_floor: bool = False
@@ -639,7 +639,7 @@ class Team(Strict):
     """[List of operators](docs/reference/security.md#signed-requests), relative to the team file;
     needs `keys`. Without it, requests need no signature."""
     tools: tuple[str, ...] = ()
-    """Names of [shared tools](docs/reference/deploying.md#tools)."""
+    """Names of [shared tools](docs/reference/missions.md#tools)."""
     stations: dict[str, StationEntry] = Field(default_factory=dict, max_length=1000)
     """[Stations](docs/reference/stations.md) by place."""
     containers: tuple[str, ...] = ()
