@@ -19,8 +19,16 @@ cloud has shown the floor.
 
 Without feet, either height is a guess. Until a cloud or the height of a sensor confirms it, a
 reading is refused if a wrong guess could make it hide an obstacle. That never holds for a scan,
-whose returns all count. Each odometry message tells how the body tilts, and readings are levelled
-with the tilt at their stamps.
+whose returns all count.
+
+A z in the map is taken for a height if it is 0.3 to 2.2 m. A cloud is then refused until it shows
+the floor, and a camera without a mount is always refused. Where the frame is taken to be on the
+floor, a cloud is used if its sensor is over 1 m above it. Otherwise it is refused if it has points
+below the floor, or low ones within 3 m that are not under a taller thing. No sensor below the
+floor is used.
+
+Each odometry message tells how the body tilts, and readings are levelled with the tilt at their
+stamps.
 """
 
 from __future__ import annotations
