@@ -14,13 +14,14 @@ from tests.small_sites import ZONED, area, street
 from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.messages import Carrying, FloorRequest, Immobility, Load, Obstruction, Strip
+from muster.core.floor.people import PeopleConfig
 from muster.core.site.local_rules import InForce
 from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.types import Blocker, Stop
 from muster.core.waits import Wait, WaitKind
 from muster.execution.floor_guard import FloorGuard
-from muster.execution.skills import SharedLoad, SkillStep, Twist2D
+from muster.execution.skills import SensedPeople, SharedLoad, SkillStep, Twist2D
 
 from .body import BODY, STANDS, WALKS, permit, view, walk
 from .rig import Rig
@@ -287,10 +288,11 @@ def test_a_body_in_a_zone_that_it_does_not_have_reports_that(own, shut_in):
     )
 
 
-def carrier(role, *path):
+def carrier(role, *path, **options):
     rig = Rig(
         walk(*path, load=LOAD, carries='beam'),
         permit([0, 4], is_led=True, carrying=role),
+        options=options,
         robots_needed=2,
     )
     rig.senses = {'is_holding': True, 'objects': {'beam': pose(0.75)}, 'neighbours': (pose(1.5),)}
@@ -338,3 +340,11 @@ def test_a_load_of_no_known_size_counts_as_the_largest_and_waits_for_its_floor()
     rig = Rig(SkillStep(load=load), permit(carrying=Carrying.WAITS, waits_for='other'))
     assert rig.run().wait == Wait(WaitKind.FLOOR, 'other')
     assert (rig.request.load, rig.request.speed) == (Load(3000, 3000, True), 0.01)
+
+
+@pytest.mark.parametrize(('role', 'path'), [(Carrying.LEADS, [9]), (Carrying.FOLLOWS, [])])
+def test_only_the_leader_of_a_pair_leaves_its_route_for_a_person(role, path):
+    rig = carrier(role, *path, people=PeopleConfig(separation_m=1.0, sight_m=4.0))
+    rig.senses['people'] = SensedPeople((pose(0.8),))
+    rig.run(8)
+    assert any(not one.is_led for one in rig.skill.views[1:]) == (role is Carrying.LEADS)

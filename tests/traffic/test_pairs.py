@@ -12,6 +12,7 @@ import pytest
 from muster.core.floor.carrying import pairing
 from muster.core.floor.carrying.positions import Positions
 from muster.core.types import PauseRobot, TaskState, separation
+from muster.execution.safeguards import pair_role
 from muster.execution.skills import Twist2D
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.run import REAL_SKILLS
@@ -89,7 +90,18 @@ def test_a_beam_that_fits_round_no_corner_is_set_down_with_the_reason(tmp_path):
     assert not carriers(site)
 
 
+def test_a_pair_whose_route_is_too_tight_sets_its_beam_down_before_the_wall(tmp_path, monkeypatch):
+    monkeypatch.setattr(Positions, '_spare_m', lambda *given: 0.3)
+    site = with_beams(tmp_path, corner(1.2), BY_THE_STORE, beam('b', 'store', 3.5))
+    carry(site, 'b', 'store', 'end')
+    site.until(lambda: len(carriers(site)) == 2, 40)
+    site.until(lambda: any('too tight' in x.detail for x in site.run.ledger.tasks.values()), 60)
+    site.until(lambda: not carriers(site), 10)
+    assert site.run.terrain.parcels.poses['b'].x > 5.0
+
+
 def test_the_referee_finds_a_beam_that_passes_through_a_wall(tmp_path, monkeypatch):
+    monkeypatch.setattr(pair_role, 'share_with_load', lambda *given: 1.0)
     monkeypatch.setattr(Positions, '_spare_m', lambda *given: 0.3)
     site = with_beams(tmp_path, corner(1.2), BY_THE_STORE, beam('b', 'store', 3.5))
     carry(site, 'b', 'store', 'end')

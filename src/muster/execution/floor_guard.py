@@ -169,6 +169,7 @@ class FloorGuard:
         that the controller can plan anew from close by."""
         obstacles, held, is_new = self._obstacles, self.held, wait_at != self._waits_for_person_at
         obstacles.people, obstacles.stood_s, self._waits_for_person_at = standing, stood_s, wait_at
+        obstacles.passes_people = not self.load.is_towed
         if held is None or not self.is_led or held.is_wide or self.load.is_stated:
             return
         has_radio = self.retreat.speed == math.inf  # Without it, no new floor would come.

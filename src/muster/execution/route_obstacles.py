@@ -38,6 +38,8 @@ class RouteObstacles:
         """Those who stand. Routes avoid them only while they are sensed."""
         self.stood_s = 0.0
         """For how long a person has stopped the body."""
+        self.passes_people = True
+        """False for the follower of a pair: it would take its load through the person."""
         self._seen = ObstacleMemory(MOST_OBSTACLES, MOVED_M)
         self._goal: tuple[complex | None, float] = (None, math.inf)
         """The body's last goal, and since when it has had that."""
@@ -66,7 +68,7 @@ class RouteObstacles:
         is_pressing : the body is commanded to walk.
         """
         here, things = complex(view.pose.x, view.pose.y), things_ahead(_without_people(view), line)
-        if self.stood_s > PERSON_S:
+        if self.stood_s > PERSON_S and self.passes_people:
             self._met = (here, geometry.prefix(line, BESIDE_M)[-1], now)
         self._blocked_since = min(self._blocked_since, now) if things else math.inf
         if now - self._blocked_since > BLOCKED_S:

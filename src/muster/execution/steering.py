@@ -93,6 +93,9 @@ class Steering:
         if self._piloting is not None:
             screened = self._piloting.pilot.screen(step.command)
             step = step if wish == STANDING else replace(step, command=screened)
+        if (guard := situation.floor_guard) is not None and guard.load.is_stated:
+            floor = floor_of(parts.world, here.level)
+            step = guard.load.off_walls(step, situation.view, floor, parts.body)
         situation.is_hindered = isinstance(wish, Hindered) or (
             math.hypot(step.command.vx, step.command.vy) < math.hypot(wish.vx, wish.vy) / 10
         )
@@ -132,7 +135,7 @@ class Steering:
             keep_clear=parts.loads.stations.keep_clear(work, view),
             radius_m=parts.body.radius_m,
             patience_s=parts.authority.recovery.obstacle.fail_s,
-            carrying=guard.load.carrying if guard is not None else Carrying.UNMANAGED,
+            carrying=guard.load.for_skill if guard is not None else Carrying.UNMANAGED,
         )
 
     def _work(self, walk: Execution | None, situation: Situation) -> SkillStep:

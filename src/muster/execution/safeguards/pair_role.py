@@ -13,8 +13,11 @@ from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.messages import MOST_SPAN_CM, Carrying, Load
 from muster.core.floor.sight import stopping_speed
 from muster.core.types import Pose2D, separation
+from muster.execution.safeguards.wall_keeper import share_with_load
 from muster.execution.skills import BodyView, SharedLoad, SkillStep, Twist2D
+from muster.execution.speed_limit import no_faster_than
 from muster.execution.values import replace
+from muster.runtime.files.floor import Floor
 
 ROLES = (Carrying.LEADS, Carrying.FOLLOWS)
 MATE_M = 0.6
@@ -26,9 +29,11 @@ class PairRole:
 
     def __init__(self) -> None:
         self.carrying = Carrying.UNMANAGED
-        """What its skill is told."""
+        """Its role, as the traffic controller has given it."""
         self.is_turning = False
         """It is to swap roles with its partner, and must first return the floor ahead."""
+        self.is_at_wall = False
+        """In the last step, the body could not go on without taking the load into a wall."""
         self._load: SharedLoad | None = None
         self._name = ''
         self._is_holding = False
@@ -45,11 +50,16 @@ class PairRole:
 
     def take(self, step: SkillStep, view: BodyView) -> None:
         """Take the skill's step. Whatever it says, the body has its load until that is down."""
-        self._is_holding, self._name = view.is_holding, step.carries
+        self._is_holding, self._name, self.is_at_wall = view.is_holding, step.carries, False
         if step.load is None and self._load is not None and view.is_holding:
             self._load = replace(self._load, speed=0.0)
         else:
             self._load = step.load
+
+    @property
+    def for_skill(self) -> Carrying:
+        """What its skill is told."""
+        return Carrying.NO_ROUTE if self.is_at_wall else self.carrying
 
     @property
     def is_stated(self) -> bool:
@@ -107,6 +117,17 @@ class PairRole:
             return 1.0
         allowed = stopping_speed(abs(offset) - body.apart_m - TRACK_M, body)
         return min(allowed / closing, 1.0)
+
+    def off_walls(
+        self, step: SkillStep, view: BodyView, floor: Floor, body: FloorConfig
+    ) -> SkillStep:
+        """Slow a step so that the load touches no wall, also where the pair has left its plan."""
+        if self._load is None or not self._is_holding or (end := self.other_end(view)) is None:
+            return step
+        wish = step.command
+        share = share_with_load(wish, view.pose, end, self._load.width_m, floor, body)
+        self.is_at_wall = share == 0.0
+        return step if share == 1.0 else no_faster_than(step, share * math.hypot(wish.vx, wish.vy))
 
     def without_mate(self, view: BodyView) -> BodyView:
         """A view in which the partner is no obstacle."""

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Keeps a large body off the walls of the world file, whatever commands it.
+"""Keeps a large body or a shared load off the walls of the world file, whatever commands it.
 
 A usual body has room to spare on every lane. A large one may have only centimetres in a door,
 which is less than a skill or a planned route lets it stray.
@@ -29,6 +29,10 @@ SECTIONS = np.linspace(0.0, 0.7, 15)[:, None] + 1j * np.linspace(-0.3, 0.3, 61)
 """[m] ahead of a body and to its left: one row for each cross-section of its walk."""
 AIM_ROW, TIGHT_SPEED = 3, 0.25
 """The cross-section at whose middle a body aims in a tight opening, and its speed [m/s] there."""
+LOAD_GAP_M, LOAD_PROBE_M = 0.02, 0.02
+"""[m] that a shared load keeps from walls, and between the points of it that are checked."""
+LOAD_SHARES = np.array((1.0, 0.5, 0.25))
+"""The shares of a carrier's speed that are tried."""
 
 
 def off_walls(step: SkillStep, here: Pose2D, floor: Floor, body: FloorConfig) -> SkillStep:
@@ -44,6 +48,23 @@ def off_walls(step: SkillStep, here: Pose2D, floor: Floor, body: FloorConfig) ->
     now_m, soon_m = floor.clearance(as_xy(np.array((at, at + AHEAD_S[0] * velocity))))
     velocity = 0j if soon_m < min(now_m, radius_m + STEERING_M) else velocity / to_map
     return replace(step, command=Twist2D(float(velocity.real), float(velocity.imag), wish.wz))
+
+
+def share_with_load(
+    wish: Twist2D, here: Pose2D, other_end: Pose2D, width_m: float, floor: Floor, body: FloorConfig
+) -> float:
+    """Return the share of a carrier's speed from which it can stop before its load touches a wall.
+
+    The partner is taken to stand. A load that is already too near may move along or away.
+    """
+    if not (velocity := complex(wish.vx, wish.vy) * cmath.rect(1.0, here.yaw)):
+        return 1.0
+    metres = np.array([0.0, *map(body.stopping_m, LOAD_SHARES * abs(velocity))])
+    stops = complex(here.x, here.y) + metres * velocity / abs(velocity)
+    ends = np.full_like(stops, complex(other_end.x, other_end.y))
+    rooms_m = floor.line_clearance(as_xy(ends), as_xy(stops), LOAD_PROBE_M)
+    is_clear = rooms_m[1:] >= min(rooms_m[0] - 1e-6, width_m / 2 + LOAD_GAP_M)
+    return float(LOAD_SHARES[is_clear].max(initial=0.0))
 
 
 def _centred(at: complex, wanted: complex, floor: Floor, radius_m: float) -> complex:

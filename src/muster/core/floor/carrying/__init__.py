@@ -17,8 +17,9 @@ A pair walks forwards only. If it has no route, or a restriction keeps the follo
 between the two, the other robot leads. If it still has none, the load is set down and the attempt
 fails with `a door or a corner is too tight for it`. Bids and `muster check` do not foresee that.
 Routes use the same spots as those of single robots, so a load may be refused where very careful
-carriers could pass. While a skill steers round an obstacle, the load keeps clear of other robots
-but is not checked against walls.
+carriers could pass. While a skill steers round an obstacle, the load keeps clear of other robots.
+Each carrier stops before the load would touch a wall, and the attempt then fails in the same way.
+The follower waits for a person in its track, and does not walk round them.
 
 Two robots lift a load only when they hold the floor between them. The controller plans one route
 for both, on which the follower walks in the leader's track. A pair walks forwards only.
