@@ -123,3 +123,16 @@ def test_a_turn_tells_a_blocked_body_from_one_whose_motors_are_off(can_turn, is_
         yaw += can_turn * command.wz / 20
         monitor.update(command, pose(min(now, 1.0), yaw), now, 5.0)
     assert monitor.is_stalled == is_stalled
+
+
+@pytest.mark.parametrize(('can_turn', 'stalls_s'), [(True, 23), (False, 5)])
+def test_a_body_that_starts_against_an_obstacle_gets_time_to_find_another_way(can_turn, stalls_s):
+    """It is still found out if it never advances."""
+    monitor, yaw = MotionMonitor(), 0.0
+    for now in (tick / 20 for tick in range(700)):
+        command = Twist2D(0.5, 0.0, monitor.test_turn)
+        yaw += can_turn * command.wz / 20
+        monitor.update(command, pose(0, yaw), now, 5.0)
+        if monitor.is_stalled:
+            break
+    assert round(now) == stalls_s

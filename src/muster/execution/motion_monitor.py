@@ -5,9 +5,10 @@
 
 An obstacle also keeps a body from advancing, but not from turning, and a body reaches it by
 moving. So a body that has moved lately, and ignores no turn, is taken to be blocked, and its skill
-gets time to find another way. To tell the two apart, a body that has walked before and now does
-not advance is asked to turn a little. One that shares a load cannot be asked, and counts as
-blocked until it has let go.
+gets time to find another way. To tell the two apart, a body that does not advance is asked to
+turn a little. A process may start with its body against an obstacle, so that needs no earlier
+walk. But the body is asked only once before its first walk, because its odometry may show turns
+alone. One that shares a load cannot be asked, and counts as blocked until it has let go.
 
 A robot that is unfit for this reason tries again after 30 s. That wait doubles with each failure,
 up to 10 minutes.
@@ -51,7 +52,7 @@ class MotionMonitor:
         """The body is to take no work. Ends before `problem` does, for another try."""
         self.test_turn = 0.0
         """[rad/s] at which the body is to turn while it is told to walk."""
-        self._has_walked = False
+        self._has_walked = self._has_turned_when_asked = False
         self._anchor: Pose2D | None = None
         self._updated_at = math.inf
         self._moved_at = -math.inf
@@ -78,6 +79,7 @@ class MotionMonitor:
             if self._ignored_s:
                 self._moved_at = now
                 self._has_walked |= separation(self._anchor, pose) > MOVED_M
+                self._has_turned_when_asked |= bool(self.test_turn)
             self._anchor, self.problem, self._retry_s = pose, '', RETRY_S[0]
             self.retry()
         if self.is_stalled:
@@ -90,9 +92,8 @@ class MotionMonitor:
         # A long push against an obstacle must not count against the first command after a rest.
         self._ignored_s = min(self._ignored_s, timeout_s + LONGEST_STEP_S)
         self._turn_ignored_s = max(0.0, self._turn_ignored_s + (step_s if turns else -step_s))
-        self.test_turn = TEST_TURN * (
-            self._has_walked and self._ignored_s > TEST_SHARE * timeout_s
-        )
+        may_ask = self._has_walked or not self._has_turned_when_asked
+        self.test_turn = TEST_TURN * (may_ask and self._ignored_s > TEST_SHARE * timeout_s)
         may_be_blocked = now - self._moved_at < BLOCKED_S
         if may_be_blocked and is_bound and self._ignored_s:
             self._moved_at = now
