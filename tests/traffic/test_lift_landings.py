@@ -16,6 +16,9 @@ from muster.execution.floor_guard import FloorGuard
 from muster.execution.skills import BodyView, SkillStep, Twist2D
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import floor_graph_of
+from muster.simulation.faults import Crash
+
+from .floors import Site
 
 CONFIG, WORLD = FloorConfig(), World(name='w', **building('a'))
 CABIN_X, LANDING_X = 6.0, 4.2
@@ -65,3 +68,13 @@ def test_a_robot_that_queues_for_a_lift_gives_back_its_floor_at_the_door():
         line = guard.request.held.line
         assert now < 4.0 or all(abs(at - 4.5) > 1.0 for at in line), (now, line)
     assert guard.is_led
+
+
+def test_a_robot_on_a_landing_returns_the_lift_to_one_that_has_restarted_in_the_cabin(tmp_path):
+    """The first may not call the cabin, and the second may not leave it without the zone."""
+    levels = [{'level': 'top'}, {'level': 'ground'}, {'level': 'ground'}]
+    starts = [(CABIN_X, 0), (4.4, 0), (0, 5)]
+    crashes = Crash(0.1, 10.0, ('r0',)), Crash(0.1, 6.0, ('r1',))
+    site = Site(tmp_path, building('a') | {'name': 'w'}, starts, entries=levels, faults=crashes)
+    site.submit('lobby_a_top', robot='r1')
+    site.until(lambda: site.pose('r0').x < LANDING_X, 40)

@@ -23,7 +23,8 @@ A robot that finds itself in a zone it does not hold, for example after a restar
 moves to the front of the zone's queue. A holder that has not yet entered yields to it.
 
 Two robots can be inside at once, as when a pair sets its load down there. If the one that waits
-blocks the holder, the holder ends its work and steps out, on the other side if it must.
+blocks the holder, the holder ends its work and steps out, on the other side if it must. The same
+goes for a holder on a landing, who cannot call the lift while the other stands in the cabin.
 """
 
 from __future__ import annotations

@@ -66,6 +66,7 @@ class Waiting:
         self._is_pacing = False
         self._immobile_since = math.inf
         self._waited_s = 0.0
+        self._lifts_in_use: tuple[str, ...] = ()
         self._obstructed_at = self._stood_by_choice_at = self._queued_at = -math.inf
         self._ticked_at = self._runs_since = -math.inf
         """When it last ran, and since when it has run without being frozen."""
@@ -115,7 +116,7 @@ class Waiting:
         before = known.all, state.is_barred
         if grant.obstructions is not None and grant.obstructions != known.all:
             known.all = grant.obstructions
-        state.is_barred = grant.is_barred
+        state.is_barred, self._lifts_in_use = grant.is_barred, grant.lifts_in_use
         if (running := state.running) is not None:
             # A verdict on an earlier report may be about the task before.
             is_current = grant.heard_at - now.lag_s > self._headway.aimed_at + PERIOD_S
@@ -164,10 +165,13 @@ class Waiting:
 
     @property
     def is_blocked_by_teammate(self) -> bool:
-        """The body has long waited for floor that one robot holds."""
-        wait = self.wait
-        is_for_floor = wait is not None and wait.kind is WaitKind.FLOOR and bool(wait.blocked_by)
-        return is_for_floor and self._waited_s > STALL_S
+        """The body has long waited for floor that one robot holds, or for a lift that it may not
+        call because a teammate is in it."""
+        if (wait := self.wait) is None or self._waited_s <= STALL_S:
+            return False
+        if wait.kind is WaitKind.LIFT:
+            return wait.blocked_by in self._lifts_in_use and not self.body.whereabouts.is_riding
+        return wait.kind is WaitKind.FLOOR and bool(wait.blocked_by)
 
     def _will_ask_for_help(self, running: Running) -> bool:
         """Whether the team's rules call a person when the skill gives up."""
