@@ -37,6 +37,7 @@ from muster.scenarios.shifts.shift import Event, Happening
 from muster.scenarios.shifts.shift_file import read_shift
 from muster.simulation.bodies.executor_body import ExecutorBody
 from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.referees.progress import has_ample_charge, has_route
 from muster.skills.go_to import GoTo
 
 QUEUE = in_the_rooms(order(1.0, 'east', 'r2', 'hold', duration_s=70.0), order(5.0, 'east', 'r1'))
@@ -338,3 +339,17 @@ def test_a_task_may_fail_because_an_operator_has_cancelled_its_predecessor():
     second = order(2.0, 'east', predecessors=('task_0001',))
     result = run_shift(in_the_rooms(first, second, request(4.0, 'cancel', order=1), seconds=5.0))
     assert (result.violation, result.tasks) == ('', {'CANCELLED': 1, 'FAILED': 1})
+
+
+def test_the_referee_judges_routes_and_charge_by_a_dock_that_was_renamed():
+    rename = Event(1.0, Happening.RENAME, {'place': 'c', 'to': 'charger'})
+    shift = in_the_rooms(rename, order(3.0, 'west', 'r1'), seconds=4.0)
+    area = {'kind': 'keep_out', 'polygon': [[-6, 3], [-5, 3], [-5, 4]]}
+    run = ShiftRun(replace(shift, world=shift.world | {'areas': {'press': area}}))
+    assert run.run().violation == ''
+    robot, task = run.team.robots['r1'], run.team.ledger.tasks['task_0001']
+    assert robot.coordinator.config.docks == ('charger',)
+    assert has_route(robot, task)
+    motion = robot.config.own_motion
+    robot.body.battery.swap(motion.battery_reserve + 4.0 * motion.charge_per_m)
+    assert not has_ample_charge(robot, [task])  # The dock is 7 m away.

@@ -233,8 +233,9 @@ def could_decide(group: list[SimulatedRobot]) -> bool:
 
 def has_ample_charge(robot: SimulatedRobot, tasks: Iterable[Task]) -> bool:
     """Whether its true charge surely lasts for some tasks in a row, and the walk to a dock."""
-    config, motion = robot.config, robot.config.own_motion
-    roadmap = robot.coordinator.own_roadmap if robot.coordinator else config.roadmap
+    machine, motion = robot.coordinator, robot.config.own_motion
+    config = machine.config if machine else robot.config  # Only this follows edits of the site.
+    roadmap = machine.own_roadmap if machine else config.roadmap
     route, work_j = [robot.body.pose], 0.0
     for spec in (task.spec for task in tasks):
         skill = skill_of(spec, config.skills) or UNKNOWN_SKILL
@@ -243,7 +244,7 @@ def has_ample_charge(robot: SimulatedRobot, tasks: Iterable[Task]) -> bool:
         if None in (stops := list(map(roadmap.pose_of, spec.stops))):
             return False
         route += filter(None, stops)
-    docks = filter(None, map(roadmap.places.get, config.docks))
+    docks = (roadmap.places[name] for name in config.docks)
     to_docks = (roadmap.distance(route[-1], at) for at in docks)
     metres = sum(map(roadmap.distance, route, route[1:])) + min(to_docks, default=0.0)
     needed = metres * motion.charge_per_m + work_j / motion.battery_j
@@ -287,7 +288,7 @@ def _is_barred(robot: SimulatedRobot, machine: Coordinator, task: Task) -> bool:
     ends = (stop for one in ledger.held_by(robot.name) for stop in one.spec.stops[-1:])
     stops = list(filter(None, map(roadmap.pose_of, task.spec.stops)))
     starts = filter(None, (robot.body.pose, *map(roadmap.pose_of, ends)))
-    docks = [roadmap.places[name] for name in robot.config.docks]
+    docks = [roadmap.places[name] for name in machine.config.docks]
     has_no_dock = docks and all(roadmap.rules_against((*stops[-1:], dock)) for dock in docks)
     return bool(has_no_dock) or any(roadmap.rules_against((at, *stops)) for at in starts)
 
