@@ -353,3 +353,15 @@ def test_the_referee_judges_routes_and_charge_by_a_dock_that_was_renamed():
     motion = robot.config.own_motion
     robot.body.battery.swap(motion.battery_reserve + 4.0 * motion.charge_per_m)
     assert not has_ample_charge(robot, [task])  # The dock is 7 m away.
+
+
+def test_a_walk_without_a_leader_still_counts_while_the_ledger_is_empty_after_a_power_cut():
+    """r1 walks on by its senses, and restarts far from the floor that the ledger has for it."""
+    loss = Event(3.0, Happening.POWER_LOSS, {'robot': 'r2'})
+    cut = Event(10.0, Happening.POWER_CUT, {'seconds': 2.0})
+    walk, power_on = order(1.0, 'desk', 'r1', exclusive=False), Event(15.0, Happening.POWER_ON, {})
+    shift = in_the_rooms(walk, loss, cut, power_on, seconds=16.0, operator_s=5.0)
+    team = shift.team | {'motion': {'speed': 1.1}}
+    run = ShiftRun(replace(shift, sensors={'only_odometry': False}, team=team))
+    assert run.run().violation == ''
+    assert any('alert pose_doubted: r1' in line for line in run.team.trace)

@@ -395,13 +395,14 @@ class Truth:
         hold, point = self.ledger.floor.get(name), complex(at.x, at.y)
         strips = hold.strips if hold is not None else ()
         is_off = bool(strips) and all(to_line(point, x.line) > x.room_m for x in strips)
-        if not is_off and not any(
+        is_elsewhere = is_off or any(
             separation(at, one) < ORIGIN_M
             and abs(math.remainder(at.yaw - one.yaw, math.tau)) < ORIGIN_RAD
             for one in (Pose2D(0.0, 0.0, 0.0, at.level), self._starts[name])
-        ):
+        )
+        if strips and not is_elsewhere:  # A power cut empties the ledger until an election.
             self.orders.to_confirm.discard(name)
-        return name in self.orders.to_confirm
+        return is_elsewhere
 
     def _of_vehicle(self, name: RobotId) -> dict[Fact, bool]:
         assert self.run.fleet is not None
