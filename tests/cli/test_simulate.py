@@ -78,7 +78,7 @@ def test_a_failure_is_shrunk_and_can_be_repeated(monkeypatch):
     result = run('--group', 'consensus', '--seeds', '0', '--robots', '5', '--forever')
     assert result.exit_code == ExitCode.FAILED
     assert 'an invariant was BROKEN' in result.stdout
-    assert 'lease broken at' in result.stderr or 'fresh reads broken at' in result.stderr
+    assert 'lease broken at' in result.stderr
     assert 'faults that reproduce it' in result.stderr
     repeat = result.stderr.rpartition('repeat the whole run: muster ')[2].split()
     again = CliRunner().invoke(cli, repeat)

@@ -11,29 +11,22 @@ from typing import Any, TypeAlias
 
 import pytest
 
-from muster.core.raft import (
-    CommandApplied,
-    RaftConfig,
-    RaftNode,
-    ReadResult,
-    SessionCommand,
-    Sessions,
-    Snapshot,
-)
+from muster.core.raft import RaftConfig, Snapshot
 from muster.core.raft.durability import Durability
 from muster.core.raft.elections import Elections
 from muster.core.raft.leader import Leader
 from muster.core.raft.log import Log
 from muster.core.raft.membership import Membership
-from muster.core.raft.reads import PendingRead
 from muster.core.raft.state import MemberState
+from muster.invariants.registers import RegisterAnswer
+from muster.simulation.consensus.key_values import Command, KeyValues
 
 Patch = pytest.MonkeyPatch
 Break: TypeAlias = Callable[[Patch], None]
 
 
-def reads_without_a_lease(patch: Patch) -> None:
-    """A leader answers reads without having heard from anybody."""
+def keeps_its_lease_for_ever(patch: Patch) -> None:
+    """A leader counts on its voters without having heard from them."""
     patch.setattr(Leader, 'has_lease', lambda self, now: True)
 
 
@@ -61,16 +54,7 @@ def forgets_that_it_led(patch: Patch) -> None:
     patch.setattr(Elections, 'stepped_down', lambda self, now: None)
 
 
-def reads_without_a_round(patch: Patch) -> None:
-    """A leader without a lease answers reads before anybody has confirmed that it leads."""
-
-    def wrong(self: Leader) -> list[PendingRead]:
-        return self._reads.confirmed(10**9) if self.is_settled else []
-
-    patch.setattr(Leader, 'reads_proven', wrong)
-
-
-def reads_before_it_is_settled(patch: Patch) -> None:
+def is_settled_at_once(patch: Patch) -> None:
     """A new leader takes its own commit index for everyone's."""
     patch.setattr(Leader, 'is_settled', True)
 
@@ -135,25 +119,25 @@ def keeps_what_a_snapshot_contradicts(patch: Patch) -> None:
 
 
 def applies_commands_again(patch: Patch) -> None:
-    """Sessions are ignored: every copy of a command takes effect."""
+    """Every copy of a command takes effect."""
 
-    def wrong(self: Sessions, request: SessionCommand) -> CommandApplied:
-        result = self.machine.apply(request.data)
-        return CommandApplied(request.session, request.number, result)
+    def wrong(self: KeyValues, command: Command) -> RegisterAnswer | None:
+        self._state.newest.clear()
+        return apply(self, command)
 
-    patch.setattr(Sessions, '_command', wrong)
+    apply = KeyValues.apply
+    patch.setattr(KeyValues, 'apply', wrong)
 
 
-def leaves_sessions_out_of_snapshots(patch: Patch) -> None:
-    """A member that was given a snapshot knows the state, but not what had been done."""
+def restores_part_of_a_snapshot(patch: Patch) -> None:
+    """A member that was given a snapshot knows the values, but not what had been done."""
 
-    def wrong(self: Sessions, data: bytes) -> None:
-        before = self._sessions
+    def wrong(self: KeyValues, data: bytes) -> None:
         restore(self, data)
-        self._sessions = before
+        self._state.newest.clear()
 
-    restore = Sessions.restore
-    patch.setattr(Sessions, 'restore', wrong)
+    restore = KeyValues.restore
+    patch.setattr(KeyValues, 'restore', wrong)
 
 
 def applies_what_is_not_committed(patch: Patch) -> None:
@@ -164,16 +148,3 @@ def applies_what_is_not_committed(patch: Patch) -> None:
 
     commit = MemberState.commit
     patch.setattr(MemberState, 'commit', wrong)
-
-
-def answers_reads_at_once(patch: Patch) -> None:
-    """A follower answers from what it has applied, without asking the leader."""
-
-    def wrong(self: RaftNode, context: int, now: float) -> None:
-        if self.is_leader:
-            read(self, context, now)
-        elif self.leader:
-            self._reads_out.append(ReadResult(context, 0))
-
-    read = RaftNode.read
-    patch.setattr(RaftNode, 'read', wrong)

@@ -25,7 +25,12 @@ from muster.simulation.consensus.faults import (
     draw_schedule,
     with_leader,
 )
-from muster.simulation.consensus.key_values import KeyValues, decode_answer, encode_command
+from muster.simulation.consensus.key_values import (
+    Command,
+    KeyValues,
+    decode_command,
+    encode_command,
+)
 from muster.simulation.consensus.nemesis import MOST_VOTERS, changed
 from muster.simulation.consensus.stored import Stored
 from muster.simulation.faults import Crash, Partition
@@ -43,17 +48,24 @@ def test_the_store_does_what_the_checker_of_histories_expects(
     commands: list[tuple[str, Write | CompareAndSet | Append]],
 ) -> None:
     store, expected = KeyValues(), {'x': '', 'y': ''}
-    for key, request in commands:
-        answer = decode_answer(store.apply(encode_command(key, request)))
+    for number, (key, request) in enumerate(commands, 1):
+        answer = store.apply(decode_command(encode_command(Command('a', number, key, request))))
         is_right, after = REGISTER.step(expected[key], request, answer)
         assert is_right
         expected[key] = str(after)
         assert REGISTER.step(store[key], Read(), expected[key]) == (True, expected[key])
 
 
+def test_a_command_takes_effect_once_and_not_after_a_later_one() -> None:
+    store = KeyValues()
+    first, second = (Command('a', number, 'x', Append(str(number))) for number in (1, 2))
+    assert [store.apply(one) for one in (second, second, first)] == ['', '', None]
+    assert store.apply(Command('b', 1, 'x', Read())) == '2'
+
+
 def test_a_store_is_restored_from_its_snapshot() -> None:
     store, other = KeyValues(), KeyValues()
-    store.apply(encode_command('x', Write('1')))
+    store.apply(Command('a', 1, 'x', Write('1')))
     other.restore(store.encode())
     assert other['x'] == '1'
     with pytest.raises(ProtocolError, match='not texts by key'):

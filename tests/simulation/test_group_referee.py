@@ -75,16 +75,15 @@ def name_of(value: object) -> str | None:
 @pytest.mark.parametrize(
     ('how', 'promises'),
     [
-        (broken.reads_without_a_lease, {'lease', 'fresh reads'}),
+        (broken.keeps_its_lease_for_ever, {'lease'}),
         (broken.forgets_whom_it_followed, {'authority'}),
-        (broken.reads_before_it_is_settled, {'fresh reads', 'linearizability'}),
-        (broken.answers_reads_at_once, {'fresh reads', 'linearizability'}),
+        (broken.is_settled_at_once, {'settled'}),
         (broken.counts_itself_before_its_disk, {'quorum'}),
         (broken.acknowledges_before_the_disk, {'durable first'}),
         (broken.takes_any_answer_of_the_disk_for_all, {'durable first', 'quorum'}),
-        (broken.applies_what_is_not_committed, {'quorum', 'agreement', 'fresh reads'}),
+        (broken.applies_what_is_not_committed, {'quorum', 'agreement'}),
         (broken.applies_commands_again, {'linearizability'}),
-        (broken.leaves_sessions_out_of_snapshots, {'equal states', 'linearizability'}),
+        (broken.restores_part_of_a_snapshot, {'equal states', 'linearizability'}),
         (
             broken_coordinators.forgets_its_vote,
             {'agreement', 'durable first', 'authority', 'ProtocolError'},
@@ -111,7 +110,6 @@ def test_a_broken_member_is_caught(
         (broken.trusts_the_lease_while_it_hands_over, anything, {'lease'}),
         (broken.forgets_that_it_led, anything, {'authority'}),
         (broken.forgets_that_clocks_drift, isolations, {'lease', 'authority'}),
-        (broken.reads_without_a_round, isolations, {'fresh reads'}),
         (
             broken.keeps_what_a_snapshot_contradicts,
             isolations,
@@ -149,7 +147,7 @@ def test_those_schedules_break_no_member_that_is_right(schedule: Schedule, bread
 def test_a_failure_is_shrunk_to_the_faults_that_matter(
     monkeypatch: pytest.MonkeyPatch, expose
 ) -> None:
-    broken.reads_without_a_lease(monkeypatch)
+    broken.keeps_its_lease_for_ever(monkeypatch)
     result = expose(runs(3), FEW, GroupFault)
     smallest = shrink_group_failure(result)
     assert promise_of(smallest) == promise_of(result)

@@ -65,21 +65,15 @@ BITES = {
     'transfers refused',
     'voters added directly',
     'voters removed',
-    # What Raft and its sessions do about it
-    'ReadIndex reads served',
+    # What Raft and its clients do about it
     'commands proposed again',
-    'forwarded reads served',
     'leaders with a bad disk replaced',
-    'lease reads by a clock that is slower than others',
-    'lease reads served',
     'logs compacted',
     'proposals forwarded',
-    'reads refused',
-    'sessions ended by others',
     'snapshots installed in pieces',
     'snapshots installed whole',
 }
-ENDS = {'definitely not done', 'done', 'not sent', 'read', 'read given up', 'unknown'}
+ENDS = {'done', 'not sent', 'read', 'read given up', 'unknown'}
 
 
 def without_faults(seed: int, members: int) -> GroupResult:
@@ -131,7 +125,7 @@ def test_without_faults_one_leader_serves_everybody(members: int) -> None:
     result = without_faults(3, members)
     assert result.violation == ''
     assert result.elections == 1
-    assert set(result.requests) <= {'done', 'read', 'definitely not done', 'not sent'}
+    assert set(result.requests) <= {'done', 'read', 'not sent'}
     assert result.requests['done'] > 50
     assert result.commands >= result.requests['done']
     assert result.recovery_s < 1.0

@@ -43,14 +43,6 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import LedgerContents
 from muster.core.raft import HardState, Membership, Snapshot
 from muster.core.raft.log import decode_membership
-from muster.core.raft.messages import Entry
-from muster.core.raft.sessions import (
-    OpenSession,
-    SessionEntry,
-    Sessions,
-    decode_session_entry,
-    encode_session_entry,
-)
 from muster.core.stops.table import Stops
 from muster.core.transfer.messages import Data, Fetch, decode_file_message
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
@@ -87,7 +79,6 @@ from muster.runtime.storage.wal_format import (
 )
 from muster.scenarios.shifts.generator import draw_shift
 from muster.scenarios.shifts.shift_file import read_shift, shift_text
-from muster.simulation.consensus.key_values import KeyValues
 from muster.sites import load_site
 from muster.sites.checking import check_file
 from muster.vda5050.codec import Codec, Publication
@@ -272,12 +263,6 @@ def diagnostics() -> Iterable[bytes]:
         yield json.dumps([name, 'r1', values]).encode()
 
 
-def tables() -> Iterable[bytes]:
-    sessions = Sessions(KeyValues())
-    sessions.apply(Entry(1, 1, encode_session_entry(OpenSession('a'))))
-    yield sessions.encode()
-
-
 def records() -> Iterable[bytes]:
     yield encode_line(Record(at=1.0, steady=2.0, kind='fall', data={'x': [1]}))
 
@@ -359,8 +344,6 @@ TARGETS = (
     Target('rmf_request', rmf_request, (RequestError,), rmf_requests, JSON),
     Target('vehicle_message', vehicle_message, (), vehicle_messages, JSON),
     Target('diagnostics', heard, (), diagnostics, JSON),
-    Target('session', decode_session_entry, (MusterError,), packed(SessionEntry), MSGPACK),
-    Target('sessions', Sessions(KeyValues()).restore, (MusterError,), tables, MSGPACK),
     Target(
         'key_file',
         file(read_keys, 'keys'),

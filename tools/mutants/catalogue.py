@@ -277,15 +277,15 @@ MUTANTS = (
         'is_asked = term == self.term and sender == self.leader',
         'is_asked = term == self.term',
     ),
-    # Reads
+    # A leader's lease
     Mutant(
-        'answers reads by a lease that does not end',
+        'counts on a lease that does not end',
         f'{RAFT}/leader.py',
         'return now < lease_end and not self._has_called_successor',
         'return not self._has_called_successor',
     ),
     Mutant(
-        'answers reads by a lease after it has called a successor',
+        'counts on a lease after it has called a successor',
         f'{RAFT}/leader.py',
         'return now < lease_end and not self._has_called_successor',
         'return now < lease_end',
@@ -295,18 +295,6 @@ MUTANTS = (
         f'{RAFT}/config.py',
         'return elapsed_s * (1 - self.clock_drift) / (1 + self.clock_drift)',
         'return elapsed_s',
-    ),
-    Mutant(
-        'answers reads before an entry of its own term is committed',
-        f'{RAFT}/leader.py',
-        'if self._reads.is_empty or not self.is_settled:',
-        'if self._reads.is_empty:',
-    ),
-    Mutant(
-        'proves reads by answers to what it sent before',
-        f'{RAFT}/leader.py',
-        'self._reads.add(reader, context, self._round + 1)',
-        'self._reads.add(reader, context, self._round - 1)',
     ),
     # Former leaders
     Mutant(
@@ -365,31 +353,6 @@ MUTANTS = (
         f'{RAFT}/snapshots.py',
         'if identity != self._identity:',
         'if identity != self._identity or chunk.offset == 0 or not chunk.data:',
-    ),
-    # Sessions
-    Mutant(
-        'applies a repeated command again',
-        f'{RAFT}/sessions.py',
-        """        if number in known.results:
-            return CommandApplied(session, number, known.results[number], is_repeat=True)
-        result =""",
-        """        result =""",
-    ),
-    Mutant(
-        'opens a session for whoever uses one that has ended',
-        f'{RAFT}/sessions.py',
-        """        if known is None:
-            return CommandRefused(session, number, Refusal.ENDED)
-        self._sessions[session] = known""",
-        """        if known is None:
-            known = _Session()
-        self._sessions[session] = known""",
-    ),
-    Mutant(
-        'leaves the sessions out of snapshots',
-        f'{RAFT}/sessions.py',
-        '_Table(self.limit, self.index, self._sessions,',
-        '_Table(self.limit, self.index, {},',
     ),
     # Storage
     Mutant(

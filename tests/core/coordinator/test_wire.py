@@ -50,7 +50,7 @@ def test_all_that_a_team_at_work_says_survives_the_way() -> None:
         assert encode_message(message) == (mail.kind, mail.payload)
         seen.add(mail.kind)
     rare = {'ledger.claim', 'raft.snapshot', 'raft.snapshot_reply', 'raft.propose'}
-    rare |= {'raft.read', 'raft.read_reply', 'raft.take_over', 'trade.ask', 'trade.reply'}
+    rare |= {'raft.take_over', 'trade.ask', 'trade.reply'}
     rare |= {'alone.standings', 'team.join', 'team.joined', 'team.roll_call', 'team.farewell'}
     rare |= {'team.namesake'}  # of two processes with one name
     rare |= {'team.stops'}  # during an emergency stop

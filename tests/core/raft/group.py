@@ -4,9 +4,9 @@
 """A Raft group in memory, under the full control of a test.
 
 Nothing is delivered, made durable or told the time unless the test says so. While it runs, every
-member is watched: what it says must be on its disk already, a read must be answered with all that
-was committed when it was asked, and the five safety properties of Ongaro 2014, figure 3.2, must
-hold after each step.
+member is watched: what it says must be on its disk already, a leader with a lease must not have
+been replaced, and the five safety properties of Ongaro 2014, figure 3.2, must hold after each
+step.
 """
 
 from __future__ import annotations
@@ -23,7 +23,6 @@ from muster.core.raft import (
     Message,
     RaftConfig,
     RaftNode,
-    ReadResult,
     Vote,
     VoteReply,
 )
@@ -91,6 +90,9 @@ class Group:
         newest = max((self[name].term for name in leading), default=0)
         return [name for name in leading if self[name].term == newest]
 
+    def has_lease(self, name: str) -> bool:
+        return self[name].has_lease(self.time(name))
+
     def progress(self, leader: str, follower: str) -> Progress:
         """What a leader knows of a follower."""
         leading = self[leader]._leading
@@ -110,7 +112,7 @@ class Group:
     def start(self, name: str) -> None:
         member = self.members[name]
         member.applied = []
-        member.reads, member.reads_asked, member.changes = {}, {}, []
+        member.changes = []
         member.node = RaftNode(member.config, tuple(member.disk), member.rng, self.time(name))
 
     def crash(self, name: str, kept: int = 0) -> None:
@@ -208,14 +210,6 @@ class Group:
         self[name].transfer(target, self.time(name))
         self._attend(name)
 
-    def read(self, name: str, context: int) -> None:
-        """Ask for a read; asked again, it is the same read."""
-        member = self.members[name]
-        before = len(self.committed)
-        self[name].read(context, self.time(name))
-        member.reads_asked.setdefault(context, before)
-        self._attend(name)
-
     def join(self, name: str, **limits: float) -> None:
         """Start a member that is not in the group yet."""
         like = next(iter(self.members.values())).config
@@ -253,16 +247,13 @@ class Group:
             assert entry.index == len(member.applied) + 1, f'{name} applies {entry.index} again'
             member.applied.append(entry)
         self._check_safety(name)
-        for result in ready.reads:
-            self._check_is_fresh(name, result)
-            member.reads[result.context] = result.index
+        self._check_leases()
 
-    def _check_is_fresh(self, name: str, result: ReadResult) -> None:
-        """A read sees all that anybody knew to be committed when it was asked."""
-        assert result.context in self.members[name].reads_asked, f'{name} never asked {result}'
-        asked = self.members[name].reads_asked[result.context]
-        stale = f'{name} reads as of {result.index}, but {asked} were committed when it asked'
-        assert result.index < 0 or result.index >= asked, stale
+    def _check_leases(self) -> None:
+        newest = max(self._leaders, default=0)
+        for name in self.up:
+            is_stale = self[name].term < newest and self.has_lease(name)
+            assert not is_stale, f'{name} has a lease, though term {newest} has a leader'
 
     def _check_is_durable(self, member: Member, recipient: str, message: Message) -> None:
         """What others will rely on has reached the disk before it is said."""

@@ -90,10 +90,6 @@ class Member:
     """Writes wait for `Group.sync`."""
     applied: list[Entry] = field(default_factory=list)
     """By the present process, or told to it by a snapshot."""
-    reads: dict[int, int] = field(default_factory=dict)
-    """Index by context, of reads that were answered."""
-    reads_asked: dict[int, int] = field(default_factory=dict)
-    """How much was committed when a read was asked, by context."""
     changes: list[StateChange] = field(default_factory=list)
     """What the present process has been, with the causes."""
 

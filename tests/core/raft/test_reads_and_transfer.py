@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Reads that see everything acknowledged before them, and leaders that hand over."""
+"""Leases of leaders, and leaders that hand over."""
 
 from __future__ import annotations
 
@@ -16,44 +16,15 @@ def quiet(group: Group) -> None:
     group.run(0.3)
 
 
-def test_a_leader_with_a_lease_answers_at_once() -> None:
+def test_a_lease_ends_and_a_round_of_heartbeats_renews_it() -> None:
     group = led('abc')
     quiet(group)
-    before = len(group.sent)
-    group.read('a', 1)
-    assert group.members['a'].reads == {1: group['a'].commit_index}
-    assert len(group.sent) == before, 'nobody had to be asked'
-
-
-def test_without_a_lease_a_read_waits_for_a_round_of_heartbeats() -> None:
-    group = led('abc')
-    quiet(group)
+    assert group.has_lease('a')
     group.now += group['a'].config.election_min_s + 0.01
-    group.read('a', 1)
-    assert 1 not in group.members['a'].reads
+    assert not group.has_lease('a')
     group.tick('a')
     group.settle()
-    assert group.members['a'].reads == {1: group['a'].commit_index}
-
-
-def test_a_follower_asks_its_leader() -> None:
-    group = led('abc')
-    group.propose('a', b'x')
-    quiet(group)
-    group.read('b', 7)
-    group.settle()
-    assert group.members['b'].reads == {7: group['a'].commit_index}
-
-
-def test_a_leader_that_was_replaced_answers_no_read() -> None:
-    group = led('abc')
-    quiet(group)
-    group.cut('a', 'bc')
-    group.now += group['a'].config.election_min_s + 0.01
-    group.read('a', 1)
-    group.run(4.0)
-    assert group.leaders != ['a']
-    assert group.members['a'].reads == {1: -1}
+    assert group.has_lease('a')
 
 
 def test_an_answer_to_an_earlier_leadership_proves_nothing_about_the_present_one() -> None:
@@ -72,15 +43,14 @@ def test_an_answer_to_an_earlier_leadership_proves_nothing_about_the_present_one
     group.elect('b')
     group.propose('b', b'x')
     group.settle()
-    group.read('a', 1)
     group.propose('a', b'y')
     group.deliver(answer)
     assert group['a'].is_leader, 'it does not know better yet'
-    assert 1 not in group.members['a'].reads
+    assert not group.has_lease('a')
     assert group['a'].quorum_heard_at(group.now) < group['b'].elected_at
 
 
-def test_a_new_leader_answers_only_when_an_entry_of_its_own_is_committed() -> None:
+def test_a_new_leader_is_settled_only_when_an_entry_of_its_own_is_committed() -> None:
     group = led('abc')
     group.propose('a', b'x')
     quiet(group)
@@ -91,18 +61,12 @@ def test_a_new_leader_answers_only_when_an_entry_of_its_own_is_committed() -> No
     group.crash('a')
     group.elect('b', accept=no_entries)
     assert group.leaders == ['b']
-    group.read('b', 1)
     group.tick('b')
     group.settle(no_entries)
-    assert 1 not in group.members['b'].reads
+    assert not group['b'].is_settled
     group.run(0.3)
-    assert group.members['b'].reads[1] >= 2
-
-
-def test_without_a_leader_a_read_is_refused() -> None:
-    group = Group('abc')
-    with pytest.raises(NotLeaderError):
-        group.read('a', 1)
+    assert group['b'].is_settled
+    assert group['b'].commit_index >= 2
 
 
 def test_leadership_goes_where_it_is_wanted_without_a_time_without_leader() -> None:
@@ -137,8 +101,7 @@ def test_while_it_hands_over_a_leader_takes_nothing_and_trusts_no_lease() -> Non
     group.transfer('a', 'c')
     with pytest.raises(NotLeaderError, match='handing over to c'):
         group.propose('a', b'x')
-    group.read('a', 1)
-    assert 1 not in group.members['a'].reads
+    assert not group.has_lease('a')
     group.run(1.5)
     group.propose('a', b'y')
     quiet(group)

@@ -30,7 +30,7 @@ class RaftConfig:
     election_max_s: float = LAN.election_max_s
     """Timeouts are drawn between the two; the narrower the range, the likelier is a split vote."""
     clock_drift: float = 0.01
-    """Most by which the rates of two members' steady clocks may differ; shortens lease reads."""
+    """Most by which the rates of two members' steady clocks may differ; shortens the lease."""
     max_append_bytes: int = 48_000
     """Entries sent in one message; at least one always goes. Keep it below the transport's
     limit."""

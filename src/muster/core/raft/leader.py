@@ -31,7 +31,6 @@ from muster.core.raft.messages import (
 )
 from muster.core.raft.metrics import LatencyWindow
 from muster.core.raft.progress import Pace, Progress
-from muster.core.raft.reads import PendingRead, Reads
 from muster.core.raft.snapshots import checksum_of, chunk_of
 from muster.core.raft.state import MemberState
 from muster.core.types import MusterError, RobotId
@@ -42,7 +41,7 @@ FASTER = 3
 write waits for the sync that is under way."""
 SUCCESSOR_PATIENCE = 5
 """Factor on `disk_stall_s` after a hand-over, so that disks that stall in turn cause only one."""
-_ANSWERED_AT, _ANSWERED_ROUND = attrgetter('answered_at'), attrgetter('answered_round')
+_ANSWERED_AT = attrgetter('answered_at')
 _MATCH_INDEX, _ANSWER_ARRIVED_AT = attrgetter('match_index'), attrgetter('answer_arrived_at')
 
 
@@ -87,7 +86,6 @@ class Leader:
         self._round = 0
         self._round_sent_at: OrderedDict[int, float] = OrderedDict()
         self._shared_append: tuple[tuple[int, int, int], Append, int] | None = None
-        self._reads = Reads()
         self._overtaken: tuple[float, dict[RobotId, float]] = (math.inf, {})
         """When the oldest write began, and after how long each follower had its entries."""
         self._snapshot_checksum = (-1, 0)
@@ -167,10 +165,9 @@ class Leader:
         """Steady time at which `attend` is next needed."""
         return self._heartbeat_due if self._heartbeat_due < self._notice_due else self._notice_due
 
-    def attend(self, now: float, early_s: float) -> None:
-        """Send what is due: a heartbeat to everybody, perhaps a little early, or news of a commit
-        to those without it."""
-        if now + early_s >= self._heartbeat_due:
+    def attend(self, now: float) -> None:
+        """Send what is due: a heartbeat to everybody, or news of a commit to those without it."""
+        if now >= self._heartbeat_due:
             self.heartbeat(now)
         elif now >= self._notice_due:
             self._open_round(now)
@@ -188,7 +185,7 @@ class Leader:
     def announce_commit(self, now: float) -> None:
         """Send news of a commit to those without it, however fresh it is."""
         self._notice_due = now
-        self.attend(now, 0.0)
+        self.attend(now)
 
     def heartbeat(self, now: float) -> None:
         """Let every follower hear from the leader, whether there is news or not."""
@@ -243,8 +240,6 @@ class Leader:
         sent_at = self._round_sent_at.get(round, -math.inf)
         if sent_at > progress.answered_at:
             progress.answered_at, progress.answer_arrived_at = sent_at, now
-        if round > progress.answered_round:
-            progress.answered_round = min(round, self._round)
         return progress
 
     def _supply(self, peer: RobotId, progress: Progress) -> bool:
@@ -510,23 +505,3 @@ class Leader:
         if progress is not None and progress.match_index == self._log.last_index:
             self._has_called_successor = True
             self._state.send(self.transfer_to, TakeOver(self._state.term))
-
-    # Reads
-
-    def read(self, reader: RobotId, context: int, now: float) -> PendingRead | None:
-        """Ask for proof that the commit index is no older than this moment: the read itself if the
-        lease proves it, otherwise it comes out of `reads_proven`."""
-        if self.is_settled and self.has_lease(now):
-            return PendingRead(reader, context, 0)
-        self._reads.add(reader, context, self._round + 1)
-        self._heartbeat_due = -math.inf
-        return None
-
-    def reads_proven(self) -> list[PendingRead]:
-        """Reads whose leader was still the leader after they were asked."""
-        if self._reads.is_empty or not self.is_settled:
-            return []
-        return self._reads.confirmed(self._quorum_of(_ANSWERED_ROUND, math.inf))
-
-    def give_up_reads(self) -> list[PendingRead]:
-        return self._reads.give_up()

@@ -176,18 +176,6 @@ class Propose(msgspec.Struct, frozen=True, gc=False):
     data: tuple[bytes, ...]
 
 
-class ReadRequest(msgspec.Struct, frozen=True, gc=False):
-    """A follower asks up to where it must have applied the log to answer a read."""
-
-    context: Count
-
-
-class ReadReply(msgspec.Struct, frozen=True, gc=False):
-    context: Count
-    index: int
-    """-1: the leader cannot say."""
-
-
 class TakeOver(msgspec.Struct, frozen=True, gc=False):
     """The leader wants this member to stand for election at once."""
 
@@ -195,16 +183,7 @@ class TakeOver(msgspec.Struct, frozen=True, gc=False):
 
 
 Message: TypeAlias = (
-    Vote
-    | VoteReply
-    | Append
-    | AppendReply
-    | SnapshotChunk
-    | SnapshotReply
-    | Propose
-    | ReadRequest
-    | ReadReply
-    | TakeOver
+    Vote | VoteReply | Append | AppendReply | SnapshotChunk | SnapshotReply | Propose | TakeOver
 )
 
 
@@ -226,14 +205,6 @@ class StateChange(msgspec.Struct, frozen=True):
     cause: str
 
 
-class ReadResult(msgspec.Struct, frozen=True):
-    """The answer to `RaftNode.read`."""
-
-    context: int
-    index: int
-    """Once the log is applied up to here, the state is fresh enough; -1: ask again."""
-
-
 class Ready(msgspec.Struct, frozen=True, gc=False):
     """What the caller must do, in this order (see the package docstring)."""
 
@@ -246,17 +217,11 @@ class Ready(msgspec.Struct, frozen=True, gc=False):
     snapshot: Snapshot | None
     """Replace the state machine by this one, before applying `committed`."""
     committed: tuple[Entry, ...]
-    reads: tuple[ReadResult, ...]
     changes: tuple[StateChange, ...] = ()
     """What this member has become, with the causes, for the log that people read."""
 
     @property
     def is_empty(self) -> bool:
         return not (
-            self.records
-            or self.messages
-            or self.snapshot
-            or self.committed
-            or self.reads
-            or self.changes
+            self.records or self.messages or self.snapshot or self.committed or self.changes
         )

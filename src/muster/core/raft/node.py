@@ -43,9 +43,6 @@ from muster.core.raft.messages import (
     Message,
     Propose,
     RaftRole,
-    ReadReply,
-    ReadRequest,
-    ReadResult,
     Ready,
     Record,
     Snapshot,
@@ -56,12 +53,11 @@ from muster.core.raft.messages import (
     VoteReply,
 )
 from muster.core.raft.metrics import GroupMetrics, LatencyWindow
-from muster.core.raft.reads import AskedReads, PendingRead
 from muster.core.raft.restore import restore
 from muster.core.raft.state import MemberState
 from muster.core.types import MusterError, ProtocolError, RobotId
 
-_NOTHING = Ready((), 0, False, (), None, (), ())
+_NOTHING = Ready((), 0, False, (), None, ())
 
 
 class NotLeaderError(MusterError):
@@ -99,8 +95,7 @@ class RaftNode:
         self._snapshots_taken = 0
         self._terms_led = 0
         self._commit_times = LatencyWindow()
-        self._reads_out: list[ReadResult] = []
-        self._reads_asked = AskedReads(first=rng.getrandbits(48))
+        rng.getrandbits(48)  # Stored simulations depend on the timeouts that follow this draw.
         self._now = now
 
     # What the caller may ask
@@ -195,7 +190,7 @@ class RaftNode:
         return self._leading.acknowledged_by(robot) if self._leading is not None else 0
 
     def has_lease(self, now: float) -> bool:
-        """Leader, and no other can have been elected by now: it may answer reads alone."""
+        """Leader, and no other can have been elected by now."""
         return self._leading is not None and self._leading.has_lease(now)
 
     @property
@@ -249,16 +244,11 @@ class RaftNode:
 
     # What the caller must tell
 
-    def tick(self, now: float, early_s: float = 0.0) -> None:
-        """Let time pass: send heartbeats, start elections, step down without a quorum.
-
-        Parameters
-        ----------
-        early_s : a heartbeat that would be due so soon is sent now.
-        """
+    def tick(self, now: float) -> None:
+        """Let time pass: send heartbeats, start elections, step down without a quorum."""
         self._now = now
         if self._leading is not None:
-            self._lead_on(self._leading, now, early_s)
+            self._lead_on(self._leading, now)
         elif now >= self._elections.due:
             cause = f'nothing heard from {self.leader or "any leader"}'
             if self._elections.is_writing_vote(now):
@@ -303,12 +293,6 @@ class RaftNode:
             case Propose(data=data):
                 if self._leading is not None and not self._leading.transfer_to:
                     self.propose(data, now)
-            case ReadRequest(context=context):
-                self._on_read_request(sender, context, now)
-            case ReadReply(context=number, index=index):
-                asked = self._reads_asked.take(number)
-                if asked is not None:
-                    self._reads_out.append(ReadResult(asked, index))
             case TakeOver(term=term):
                 is_asked = term == self.term and sender == self.leader
                 if is_asked and self._state.may_stand:
@@ -351,14 +335,11 @@ class RaftNode:
         sequence, records, is_checkpoint = state.durability.take(state.hard, state.log, self._now)
         messages, state.outbox = tuple(state.outbox), []
         changes, state.changes = tuple(state.changes), []
-        reads, self._reads_out = tuple(self._reads_out), []
         committed: tuple[Entry, ...] = ()
         if self._handed_out < state.commit_index:
             committed = tuple(state.log.slice(self._handed_out + 1, state.commit_index + 1))
         self._handed_out = state.commit_index
-        return Ready(
-            records, sequence, is_checkpoint, messages, snapshot, committed, reads, changes
-        )
+        return Ready(records, sequence, is_checkpoint, messages, snapshot, committed, changes)
 
     def has_news(self) -> bool:
         """Whether `ready` has anything."""
@@ -368,7 +349,6 @@ class RaftNode:
             or self._handed_out < state.commit_index
             or state.durability.has_news(state.hard)
             or state.changes
-            or self._reads_out
             or self._snapshot_out
         )
 
@@ -408,22 +388,6 @@ class RaftNode:
         if not self.leader or self.is_leader:
             raise NotLeaderError('no other leader is known')
         self._state.send(self.leader, Propose(tuple(data)))
-
-    def read(self, context: int, now: float) -> None:
-        """Ask for an index at which a read is linearizable; it comes as a `ReadResult` with the
-        same context. An answer may be lost with its leader: ask again after a while.
-
-        Raises
-        ------
-        NotLeaderError
-            no leader is known.
-        """
-        if self._leading is not None:
-            self._answer(self._leading.read(self.config.me, context, now))
-        elif self.leader:
-            self._state.send(self.leader, ReadRequest(self._reads_asked.add(context)))
-        else:
-            raise NotLeaderError('no leader is known')
 
     def change_membership(
         self, voters: tuple[RobotId, ...], learners: tuple[RobotId, ...], now: float
@@ -532,8 +496,6 @@ class RaftNode:
         if self._leading is not None:
             self.stepped_down_because = cause
             self._elections.stepped_down(now)
-            for read in self._leading.give_up_reads():
-                self._answer(read, is_proven=False)
             self._leading = None
         if self.role is not RaftRole.FOLLOWER or leader:
             self._elections.be_patient(now)
@@ -580,14 +542,14 @@ class RaftNode:
             self._follow(term, '', now, f'{sender} is at a newer term')
         return self._leading if term == self._state.term else None
 
-    def _lead_on(self, leading: Leader, now: float, early_s: float) -> None:
+    def _lead_on(self, leading: Leader, now: float) -> None:
         heard_at = leading.silent_since(now)
         leading.end_transfer_if_late(now)
         if now - heard_at > self.config.election_max_s:
             self._follow(self.term, '', now, 'no quorum answers')
-        elif now + early_s >= leading.next_due:
+        elif now >= leading.next_due:
             leading.watch_disk(now, self._elections.is_successor)
-            leading.attend(now, early_s)
+            leading.attend(now)
 
     def _advance(self) -> None:
         """Commit what a quorum holds, and whatever follows from it."""
@@ -598,25 +560,6 @@ class RaftNode:
         while leading.advance_commit(self._now):
             if leading.settle_membership(self._now):
                 leading.replicate(self._now)
-        for read in leading.reads_proven():
-            self._answer(read)
         if self._state.commit_index != committed and leading.has_left():
             leading.call_successor(self._now)
             self._follow(self.term, '', self._now, 'it is no voter of the group any more')
-
-    # Reads
-
-    def _on_read_request(self, sender: RobotId, context: int, now: float) -> None:
-        if self._leading is None:
-            self._state.send(sender, ReadReply(context, -1))
-        else:
-            self._answer(self._leading.read(sender, context, now))
-
-    def _answer(self, read: PendingRead | None, is_proven: bool = True) -> None:
-        if read is None:
-            return
-        index = self.commit_index if is_proven else -1
-        if read.reader == self.config.me:
-            self._reads_out.append(ReadResult(read.context, index))
-        else:
-            self._state.send(read.reader, ReadReply(read.context, index))

@@ -64,8 +64,6 @@ class Progress:
     """Send time of the newest message that it has answered."""
     answer_arrived_at: float = -math.inf
     """When that answer arrived, or a later keep-alive."""
-    answered_round: int = 0
-    """The newest message that it has answered."""
     told_commit: int = 0
     """The commit index that was last sent to it."""
     snapshot: Snapshot | None = None

@@ -16,14 +16,6 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from muster.core.raft import (
-    Conclusion,
-    Done,
-    NotDone,
-    SessionClient,
-    SessionOutcome,
-    Unknown,
-)
 from muster.invariants.linearizability import UNKNOWN, Operation
 from muster.invariants.linearizability import Unknown as Nothing
 from muster.invariants.registers import (
@@ -35,7 +27,7 @@ from muster.invariants.registers import (
     Write,
     value_after,
 )
-from muster.simulation.consensus.key_values import decode_answer, encode_command
+from muster.simulation.consensus.key_values import Command, encode_command
 from muster.simulation.consensus.member import GroupSurroundings
 
 KEYS = ('x', 'y', 'z')
@@ -63,8 +55,8 @@ class Client:
     ) -> None:
         self.history: list[Operation] = []
         """What was not definitely refused."""
-        self.done: list[tuple[int, int]] = []
-        """(session, number) of each command that was answered."""
+        self.done: list[Command] = []
+        """The commands that were answered."""
         self.ends: Counter[str] = Counter()
         """How requests have ended."""
         self.is_finished = False
@@ -74,15 +66,12 @@ class Client:
         self._until_s = until_s
         self._names = list(shared.members)
         self._seat = rng.choice(self._names)
-        self._session = SessionClient(name)
         self._asked = 0
         self._attempts = 0
         self._waits_for = 0
         """Counts what it waits for, so that a time-out of something else is ignored."""
-        self._request: RegisterRequest | None = None
-        self._key = ''
-        self._number = 0
-        """Of the command; 0 for a read."""
+        self._command: Command | None = None
+        """The one that awaits its answer."""
         self._invoked = 0.0
         self._was_sent = False
         self._given_up: list[int] = []
@@ -97,24 +86,18 @@ class Client:
 
     # What it is told by the member at which it sits
 
-    def on_outcome(self, outcome: SessionOutcome) -> None:
-        session = self._session.session
-        for conclusion in self._session.take(outcome):
-            self._conclude(session, conclusion)
-        if self._session.session != session:
-            if not self._session.session:
-                self._wall()
-                self._shared.bites['sessions ended by others'] += 1
-            if self._request is None:
-                self._wait(self._rng.expovariate(1 / PAUSE_S), self._go_on)
-
-    def on_gap(self) -> None:
-        self._session.missed_outcomes()
-        sessions = self._shared.members[self._seat].sessions
-        for number in self._session.awaited:
-            outcome = sessions.recall(self._session.session, number)
-            if outcome is not None:
-                self.on_outcome(outcome)
+    def on_answer(self, command: Command, answer: RegisterAnswer) -> None:
+        if command != self._command:
+            return
+        self.done.append(command)
+        self._seen[command.key] = value_after(str(answer), command.request)
+        if self._is_finishing:
+            self._last_reads.pop()
+        # The store drops older commands from now on: they have had their effect, or never will.
+        for place in self._given_up:
+            self.history[place] = replace(self.history[place], returned=self._shared.agenda.now)
+        self._given_up.clear()
+        self._end(command, 'read' if isinstance(command.request, Read) else 'done', answer)
 
     # What it does
 
@@ -125,15 +108,12 @@ class Client:
             self.is_finished = not self._last_reads
             if self._last_reads:
                 self._begin(self._last_reads[-1], Read())
-        elif not self._session.session:
-            self._attempt()
         else:
             key = self._rng.choice(KEYS)
             self._begin(key, self._draw(key))
 
     def _draw(self, key: str) -> RegisterRequest:
         rng = self._rng
-        self._asked += 1
         text = f'{self._name}{self._asked}.'
         if len(self._seen[key]) > LONGEST:
             return Write(text)
@@ -143,96 +123,53 @@ class Client:
         )[0]
 
     def _begin(self, key: str, request: RegisterRequest) -> None:
-        self._request, self._key = request, key
-        self._number, self._attempts = 0, 0
-        self._was_sent = False
+        self._asked += 1
+        self._command = Command(self._name, self._asked, key, request)
+        self._attempts, self._was_sent = 0, False
         self._invoked = self._shared.agenda.now
-        if not isinstance(request, Read):
-            self._number, _ = self._session.command(encode_command(key, request))
-        self._attempt()
+        self._attempt(self._command)
 
-    def _attempt(self) -> None:
+    def _attempt(self, command: Command) -> None:
         """Ask once, for the first time or again."""
         self._attempts += 1
-        member = self._shared.members[self._seat]
-        waits_for = self._wait(self._rng.uniform(*ANSWER_S), self._on_silence)
+        waits_for = self._wait(self._rng.uniform(*ANSWER_S), partial(self._on_silence, command))
         # A refusal may come at once, or much later; then the request may have gone out elsewhere.
-        refused = partial(self._on_refusal, waits_for, self._was_sent)
-        if self._request is None:
-            is_heard = member.propose(self._session.open(), refused)
-        elif self._number:
-            if self._was_sent:
-                self._shared.bites['commands proposed again'] += 1
-            self._was_sent = True
-            is_heard = member.propose(self._session.repeat(self._number), refused)
-        else:
-            is_heard = member.read(self._key, partial(self._on_read, waits_for))
-        if not is_heard:
+        refused = partial(self._on_refusal, command, waits_for, self._was_sent)
+        if self._was_sent:
+            self._shared.bites['commands proposed again'] += 1
+        self._was_sent = True
+        if not self._shared.members[self._seat].propose(encode_command(command), refused):
             refused()
 
-    def _on_read(self, waits_for: int, value: str | None) -> None:
-        if waits_for != self._waits_for:
-            return
-        if value is None:
-            self._on_refusal(waits_for, False)
-            return
-        self._seen[self._key] = value
-        if self._is_finishing:
-            self._last_reads.pop()
-        self._end('read', value)
-
-    def _on_refusal(self, waits_for: int, was_sent: bool) -> None:
+    def _on_refusal(self, command: Command, waits_for: int, was_sent: bool) -> None:
         """The member did not even try."""
         if waits_for == self._waits_for:
             self._was_sent = was_sent
-            self._wait(RETRY_S, self._on_silence)
+            self._wait(RETRY_S, partial(self._on_silence, command))
 
-    def _on_silence(self) -> None:
+    def _on_silence(self, command: Command) -> None:
         """Ask again, perhaps somebody else, or give up."""
         if self._rng.random() < 0.6:
             self._sit_at(self._rng.choice(self._seats()))
-        if self._request is None:
-            self._go_on()
-        elif self._attempts < ATTEMPTS or self._is_finishing:
-            self._attempt()
-        elif not self._number:
-            self._end('read given up', None)
-        elif self._was_sent:
-            self._conclude(self._session.session, self._session.give_up(self._number))
+        if self._attempts < ATTEMPTS or self._is_finishing:
+            self._attempt(command)
+        elif not self._was_sent:
+            self._end(command, 'not sent', None)
+        elif isinstance(command.request, Read):
+            self._end(command, 'read given up', None)
         else:
-            self._session.give_up(self._number)
-            self._end('not sent', None)
+            self._given_up.append(len(self.history))
+            self._end(command, 'unknown', UNKNOWN)
 
-    def _conclude(self, session: int, conclusion: Conclusion) -> None:
-        match conclusion:
-            case Done(number=number, result=result):
-                self.done.append((session, number))
-                answer = decode_answer(result)
-                self._seen[self._key] = value_after(str(answer), self._request)
-                self._wall()
-                self._end('done', answer)
-            case NotDone():
-                self._end('definitely not done', None)
-            case Unknown():
-                self._end('unknown', UNKNOWN)
-                self._given_up.append(len(self.history) - 1)
-
-    def _wall(self) -> None:
-        """What was given up before has had its effect by now, or never will: a later command of
-        the same session is done, or the session has ended."""
-        for place in self._given_up:
-            self.history[place] = replace(self.history[place], returned=self._shared.agenda.now)
-        self._given_up.clear()
-
-    def _end(self, how: str, answer: RegisterAnswer | Nothing | None) -> None:
+    def _end(self, command: Command, how: str, answer: RegisterAnswer | Nothing | None) -> None:
         """Write down how the request has ended; with the answer None it leaves no trace."""
         self.ends[how] += 1
         if answer is not None:
             end = math.inf if answer is UNKNOWN else self._shared.agenda.now
             self.history.append(
-                Operation(self._name, self._key, self._request, answer, self._invoked, end)
+                Operation(self._name, command.key, command.request, answer, self._invoked, end)
             )
-        self._request = None
+        self._command = None
         self._wait(self._rng.expovariate(1 / PAUSE_S), self._go_on)
 
     # Where it sits, and when it acts
@@ -242,7 +179,6 @@ class Client:
         if self in guests:
             guests.remove(self)
         self._seat = seat
-        self._session.missed_outcomes()
         self._shared.members[seat].guests.append(self)
 
     def _seats(self) -> list[str]:

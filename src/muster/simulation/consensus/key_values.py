@@ -2,64 +2,73 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """The state machine that the group hosts: texts by key, with the requests that the checker of
-histories has a model of."""
+histories has a model of.
+
+Reads are commands too. Like the ledger, it recognises a command that is proposed again.
+"""
 
 from __future__ import annotations
 
 import msgspec
 
 from muster.core.types import UNREADABLE, ProtocolError
-from muster.invariants.registers import (
-    Append,
-    CompareAndSet,
-    RegisterAnswer,
-    Write,
-    value_after,
-)
+from muster.invariants.registers import RegisterAnswer, RegisterRequest, Write, value_after
 
 
 class Command(msgspec.Struct, frozen=True, array_like=True):
-    """A request that changes a key."""
+    """A request about one key. Each client numbers its commands from 1."""
 
+    client: str
+    number: int
     key: str
-    request: Write | CompareAndSet | Append
+    request: RegisterRequest
+
+
+class _State(msgspec.Struct, array_like=True):
+    values: dict[str, str] = {}
+    newest: dict[str, tuple[int, RegisterAnswer]] = {}
+    """The number and answer of each client's newest command."""
 
 
 _ENCODER = msgspec.msgpack.Encoder()
 _COMMANDS = msgspec.msgpack.Decoder(Command)
-_ANSWERS: msgspec.msgpack.Decoder[RegisterAnswer] = msgspec.msgpack.Decoder(str | bool)
-_STATES = msgspec.msgpack.Decoder(dict[str, str])
+_STATES = msgspec.msgpack.Decoder(_State)
 
 
-def encode_command(key: str, request: Write | CompareAndSet | Append) -> bytes:
-    return _ENCODER.encode(Command(key, request))
+def encode_command(command: Command) -> bytes:
+    return _ENCODER.encode(command)
 
 
-def decode_answer(result: bytes) -> RegisterAnswer:
-    return _ANSWERS.decode(result)
+def decode_command(data: bytes) -> Command:
+    return _COMMANDS.decode(data)
 
 
 class KeyValues:
     """Texts by key; a key that was never written holds the empty text."""
 
     def __init__(self) -> None:
-        self._values: dict[str, str] = {}
+        self._state = _State()
 
     def __getitem__(self, key: str) -> str:
-        return self._values.get(key, '')
+        return self._state.values.get(key, '')
 
-    def apply(self, command: bytes) -> bytes:
-        """Change a key; returns the encoded answer."""
-        one = _COMMANDS.decode(command)
-        before = self[one.key]
-        self._values[one.key] = value_after(before, one.request)
-        return _ENCODER.encode(True if isinstance(one.request, Write) else before)
+    def apply(self, command: Command) -> RegisterAnswer | None:
+        """Return the answer, which a repetition gets too. A command that comes after a later one
+        of its client has neither effect nor answer."""
+        number, answer = self._state.newest.get(command.client, (0, ''))
+        if command.number <= number:
+            return answer if command.number == number else None
+        before = self[command.key]
+        self._state.values[command.key] = value_after(before, command.request)
+        answer = True if isinstance(command.request, Write) else before
+        self._state.newest[command.client] = command.number, answer
+        return answer
 
     def encode(self) -> bytes:
-        return _ENCODER.encode(self._values)
+        return _ENCODER.encode(self._state)
 
     def restore(self, data: bytes) -> None:
         try:
-            self._values = _STATES.decode(data)
+            self._state = _STATES.decode(data)
         except UNREADABLE as error:
             raise ProtocolError(f'not texts by key: {error}') from error

@@ -4,7 +4,7 @@
 """One member of a simulated group: a driver around the real `RaftNode`, in virtual time.
 
 It does what the package docstring of `muster.core.raft` asks of a caller, over a disk that may
-fail, and hosts a key-value store behind client sessions.
+fail, and hosts a key-value store.
 """
 
 from __future__ import annotations
@@ -18,24 +18,23 @@ from typing import Protocol
 
 from muster.core.raft import (
     Entry,
+    EntryKind,
     Message,
     NotLeaderError,
     RaftConfig,
     RaftNode,
     RaftRole,
-    ReadResult,
     Ready,
     Record,
-    SessionOutcome,
-    Sessions,
     Snapshot,
     StateChange,
 )
 from muster.core.types import RobotId
+from muster.invariants.registers import RegisterAnswer
 from muster.simulation.agenda import Agenda
 from muster.simulation.clock import Clock
 from muster.simulation.consensus.group_commit import Batch, GroupCommit
-from muster.simulation.consensus.key_values import KeyValues
+from muster.simulation.consensus.key_values import Command, KeyValues, decode_command
 from muster.simulation.consensus.referee import DIGEST_EVERY, GroupReferee
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
@@ -44,11 +43,8 @@ from muster.simulation.network import Network
 class Guest(Protocol):
     """A client that sits at a member."""
 
-    def on_outcome(self, outcome: SessionOutcome) -> None:
-        """The member has applied an entry."""
-
-    def on_gap(self) -> None:
-        """The member may have skipped entries: it restarted, or was given a snapshot."""
+    def on_answer(self, command: Command, answer: RegisterAnswer) -> None:
+        """The member has applied a command of any client."""
 
 
 @dataclass
@@ -64,15 +60,6 @@ class GroupSurroundings:
 
 
 @dataclass
-class _Read:
-    key: str
-    answer: Callable[[str | None], None]
-    kind: str
-    asked_at_index: int
-    """How far the log was known to be committed, to whoever knew most."""
-
-
-@dataclass
 class Member:
     """Process, disk and clock of one member."""
 
@@ -80,13 +67,11 @@ class Member:
     seed: str
     clock: Clock
     disk: Disk[Record]
-    session_limit: int
     shared: GroupSurroundings
     node: RaftNode | None = None
     """None while the process is dead."""
     is_paused: bool = False
     guests: list[Guest] = field(default_factory=list)
-    sessions: Sessions = field(init=False)
     store: KeyValues = field(init=False)
     applied_index: int = 0
     elections: int = 0
@@ -95,9 +80,6 @@ class Member:
     _alarm: float = 0.0
     _backlog: list[Callable[[], object]] = field(default_factory=list)
     _writes: GroupCommit = field(init=False)
-    _reads: dict[int, _Read] = field(default_factory=dict)
-    _waiting: list[tuple[int, _Read]] = field(default_factory=list)
-    _reads_asked: int = 0
     _heard: dict[RobotId, int] = field(default_factory=dict)
     _sent: int = 0
     _takes_over_from: RobotId = ''
@@ -121,9 +103,7 @@ class Member:
             return
         self._lives += 1
         self.store = KeyValues()
-        self.sessions = Sessions(self.store, self.session_limit)
         self.applied_index = 0
-        self._reads_asked = 0
         life = self._lives
         self._writes = GroupCommit(
             self.disk,
@@ -133,8 +113,6 @@ class Member:
         rng = random.Random(f'{self.seed}/{self.name}/{self._lives}')
         self.node = RaftNode(self.config, tuple(self.disk.records), rng, self.now())
         self.shared.referee.booted(self.name, self.node, self.now)
-        for guest in tuple(self.guests):
-            guest.on_gap()
         self.attend(self.node)
 
     def crash(self) -> None:
@@ -146,8 +124,7 @@ class Member:
         self.is_paused = False
         self._takes_over_from = ''
         self._alarm = 0.0
-        for pending in (self._backlog, self._reads, self._waiting):
-            pending.clear()
+        self._backlog.clear()
         self.disk.crash()
         self.shared.referee.crashed(self.name)
 
@@ -198,30 +175,6 @@ class Member:
                 refuse()
 
         return self._ask(propose)
-
-    def read(self, key: str, answer: Callable[[str | None], None]) -> bool:
-        """Have a value read; the answer None says to ask again. Returns False, without a call, if
-        the process is dead."""
-
-        def read(node: RaftNode, now: float) -> None:
-            self._reads_asked += 1
-            kind = 'ReadIndex reads' if node.is_leader else 'forwarded reads'
-            committed = self.shared.referee.agreement.committed_index
-            self._reads[self._reads_asked] = _Read(key, answer, kind, committed)
-            try:
-                node.read(self._reads_asked, now)
-            except NotLeaderError:
-                del self._reads[self._reads_asked]
-                answer(None)
-                return
-            ready = node.ready()
-            for result in ready.reads:
-                if result.context == self._reads_asked and result.index >= 0 and node.is_leader:
-                    self._reads[result.context].kind = 'lease reads'
-                    self._note_lease_read(node)
-            self._perform(node, ready)
-
-        return self._ask(read)
 
     def _do(self, action: Callable[[], object]) -> None:
         if self.is_paused:
@@ -295,9 +248,6 @@ class Member:
             self._restore(node, ready.snapshot)
         for entry in ready.committed:
             self._apply(entry)
-        for result in ready.reads:
-            self._take_read(result)
-        self._answer_reads()
         for change in ready.changes:
             self._note(change)
         referee.observe(self.name, node, self.clock)
@@ -306,7 +256,7 @@ class Member:
 
     def _compact(self, node: RaftNode) -> None:
         self.shared.bites['logs compacted'] += 1
-        state = self.sessions.encode()
+        state = self.store.encode()
         self.shared.referee.has_state(self.name, self.applied_index, state)
         node.compact(self.applied_index, state, self.config.compact_every // 4)
         self.attend(node)
@@ -316,19 +266,18 @@ class Member:
             whole = len(snapshot.data) <= self.config.chunk_bytes
             self.shared.bites[f'snapshots installed {"whole" if whole else "in pieces"}'] += 1
         self.shared.referee.has_state(self.name, snapshot.index, snapshot.data)
-        self.sessions.restore(snapshot.data)
+        self.store.restore(snapshot.data)
         self.applied_index = snapshot.index
-        for guest in tuple(self.guests):
-            guest.on_gap()
 
     def _apply(self, entry: Entry) -> None:
-        outcome = self.sessions.apply(entry)
         self.applied_index = entry.index
-        if outcome is not None:
-            for guest in tuple(self.guests):
-                guest.on_outcome(outcome)
+        if entry.kind is EntryKind.COMMAND and entry.data:
+            command = decode_command(entry.data)
+            if (answer := self.store.apply(command)) is not None:
+                for guest in self.guests:
+                    guest.on_answer(command, answer)
         if entry.index % DIGEST_EVERY == 0:
-            self.shared.referee.has_state(self.name, entry.index, self.sessions.encode())
+            self.shared.referee.has_state(self.name, entry.index, self.store.encode())
 
     def _note(self, change: StateChange) -> None:
         if change.role is RaftRole.CANDIDATE:
@@ -347,31 +296,3 @@ class Member:
             f'{self.name} {change.role.value} in term {change.term}, '
             f'follows {change.leader or "nobody"}: {change.cause}'
         )
-
-    # Reading
-
-    def _note_lease_read(self, node: RaftNode) -> None:
-        shared = self.shared
-        shared.referee.read_by_lease(self.name, node)
-        rates = [shared.members[one].clock.rate for one in node.membership.voters]
-        if self.clock.rate < max(rates):
-            shared.bites['lease reads by a clock that is slower than others'] += 1
-
-    def _take_read(self, result: ReadResult) -> None:
-        read = self._reads.pop(result.context, None)
-        if read is None:
-            return
-        if result.index < 0:
-            self.shared.bites['reads refused'] += 1
-            read.answer(None)
-        else:
-            self.shared.referee.read_answered(self.name, result.index, read.asked_at_index)
-            self._waiting.append((result.index, read))
-
-    def _answer_reads(self) -> None:
-        """Those for which the log has been applied far enough."""
-        due = [read for index, read in self._waiting if index <= self.applied_index]
-        self._waiting = [one for one in self._waiting if one[0] > self.applied_index]
-        for read in due:
-            self.shared.bites[f'{read.kind} served'] += 1
-            read.answer(self.store[read.key])

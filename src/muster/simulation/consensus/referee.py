@@ -10,8 +10,8 @@ Raft's proofs rest on, and what Raft lets its users rely on:
 - *quorum*: what a leader calls committed is on the disks of a majority of every set of voters;
 - *authority*: the moment that a leader takes to be its proof is not later than any of its
   successors thinks;
-- *lease*: while a leader may answer reads alone, it is not replaced;
-- *fresh reads*: a read sees all that anybody had called committed when it was asked;
+- *lease*: a leader is not replaced before its voters' election timeouts can have expired;
+- *settled*: a leader that calls itself settled knows of all that was committed before it led;
 - *equal states*: members that have applied as much are in the same state.
 """
 
@@ -64,6 +64,8 @@ class GroupReferee:
         term."""
         self._followed: dict[int, float] = {}
         """By term: virtual time of the newest proof that its leader ever had."""
+        self._inherited: dict[int, int] = {}
+        """By term: how far the log was committed when its leader was elected."""
         self._digests: dict[int, bytes] = {}
         self._commit_seen: dict[RobotId, int] = {}
         self._alive: dict[RobotId, tuple[RaftNode, Callable[[], float]]] = {}
@@ -116,39 +118,21 @@ class GroupReferee:
         if is_new_leader:
             self._elected.append((node.term, clock.when(node.others_until)))
             self._elected.sort()
+            self._inherited[node.term] = self.agreement.committed_index
             for term in self._followed:
                 self._check_authority(term)
             for name, (other, steady) in self._alive.items():
-                if other.term < self._elected[-1][0] and other.has_lease(steady()):
-                    self.read_by_lease(name, other)
+                self._check_lease(name, other, steady())
         if node.is_leader:
+            self._check_lease(member, node, clock.steady(self._agenda.now))
             if node.commit_index > self._commit_seen[member]:
                 self._check_quorum(member, node)
+            self._check_settled(member, node)
             self._note_proof(node, clock)
         self._commit_seen[member] = node.commit_index
         for entry in news:
             if entry.kind is EntryKind.MEMBERSHIP:
                 self._note_membership(member, node, entry)
-
-    def read_by_lease(self, member: RobotId, node: RaftNode) -> None:
-        """A leader answers a read by its lease alone, or could do so."""
-        newest = self._elected[-1][0]
-        if newest > node.term:
-            self.fail(
-                'lease',
-                f'{member} may answer reads by its lease of term {node.term}, though '
-                f'{self.agreement.leaders[newest]} leads term {newest}',
-            )
-
-    def read_answered(self, member: RobotId, index: int, asked_at_index: int) -> None:
-        """A read will see the log up to an index; when it was asked, it was committed up to
-        another."""
-        if index < asked_at_index:
-            self.fail(
-                'fresh reads',
-                f'{member} is to read at entry {index}, though entry {asked_at_index} was '
-                'committed before the read was asked',
-            )
 
     def has_state(self, member: RobotId, index: int, state: bytes) -> None:
         """Equal states, of a member that has applied the log up to an index."""
@@ -157,6 +141,24 @@ class GroupReferee:
             self.fail('equal states', f'{member} has another state at entry {index} than others')
 
     # Judging
+
+    def _check_lease(self, member: RobotId, node: RaftNode, steady: float) -> None:
+        newest = self._elected[-1][0]
+        if node.term < newest and node.has_lease(steady):
+            self.fail(
+                'lease',
+                f'{member} has its lease of term {node.term}, though '
+                f'{self.agreement.leaders[newest]} leads term {newest}',
+            )
+
+    def _check_settled(self, member: RobotId, node: RaftNode) -> None:
+        inherited = self._inherited[node.term]
+        if node.commit_index < inherited and node.is_settled:
+            self.fail(
+                'settled',
+                f'{member} calls itself settled at entry {node.commit_index}, though entry '
+                f'{inherited} was committed before it was elected',
+            )
 
     def _check_held(self, member: RobotId, node: RaftNode, stored: Stored, index: int) -> None:
         if index > node.log.base_index:

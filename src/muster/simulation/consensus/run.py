@@ -14,9 +14,8 @@ from typing import Any
 
 import msgspec
 
-from muster.core.raft import RaftConfig, Record, decode_session_entry
+from muster.core.raft import RaftConfig, Record
 from muster.core.raft.membership import Membership
-from muster.core.raft.sessions import SessionCommand
 from muster.core.raft.timing import LAN, WIFI, Timing
 from muster.core.types import MusterError
 from muster.invariants.linearizability import find_anomaly
@@ -25,6 +24,7 @@ from muster.simulation.agenda import Agenda
 from muster.simulation.clock import Clock
 from muster.simulation.consensus.client import Client
 from muster.simulation.consensus.faults import GroupFault, draw_schedule
+from muster.simulation.consensus.key_values import Command, decode_command
 from muster.simulation.consensus.member import GroupSurroundings, Member
 from muster.simulation.consensus.nemesis import Nemesis
 from muster.simulation.consensus.referee import GroupReferee
@@ -41,7 +41,7 @@ RECOVERY_S = 20.0
 """Within this time after the last fault the group must have come together."""
 CHECK_S = 0.1
 RARE_HEARTBEATS = Timing(heartbeat_s=0.1, election_min_s=0.2, election_max_s=0.4)
-"""Leases run out between two of them, so reads need rounds of their own."""
+"""Leases run out between two of them."""
 
 
 def size_of(seed: int) -> int:
@@ -184,7 +184,6 @@ class GroupRun:
             'min_message_bytes': 50,
             'max_inflight_messages': rng.choice((2, 16, 128)),
         }
-        session_limit = rng.choice((2, 3, 8))
         stall_s = rng.choice((0.2, 1.0))
         for name in names:
             config = RaftConfig(
@@ -198,9 +197,7 @@ class GroupRun:
             disk: Disk[Record] = Disk(self.agenda, self._stream(f'disk {name}'), self.bites)
             self.referee.stored[name] = Stored()
             disk.on_kept = partial(self.referee.kept, name)
-            self.members[name] = Member(
-                config, str(self.seed), clock, disk, session_limit, self.shared
-            )
+            self.members[name] = Member(config, str(self.seed), clock, disk, self.shared)
 
     # Judging
 
@@ -233,21 +230,17 @@ class GroupRun:
         """What clients were told is done is in the log."""
         commands = self._commands()
         for client in self.clients:
-            for session, number in client.done:
-                if (session, number) not in commands:
-                    self.referee.fail(
-                        'nothing lost', f'command {number} of session {session} was answered'
-                    )
+            for command in client.done:
+                if command not in commands:
+                    self.referee.fail('nothing lost', f'{command} was answered')
 
-    def _commands(self) -> set[tuple[int, int]]:
-        """(session, number) of the commands in the log of the group."""
-        entries = self.referee.agreement.committed.values()
-        requests = (
-            decode_session_entry(entry.data)
-            for entry in entries
+    def _commands(self) -> set[Command]:
+        """The commands in the log of the group."""
+        return {
+            decode_command(entry.data)
+            for entry in self.referee.agreement.committed.values()
             if entry.data and entry.kind == entry.kind.COMMAND
-        )
-        return {(one.session, one.number) for one in requests if isinstance(one, SessionCommand)}
+        }
 
     def _tell(self, text: str) -> None:
         self.trace.append(f'{self.agenda.now:9.4f} {text}')

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Commands of those who use the group: proposals, reads, changes of leader and members."""
+"""Commands of those who use the group: proposals, changes of leader and members."""
 
 from __future__ import annotations
 
@@ -33,11 +33,6 @@ def forward(stage: Stage, words: Words) -> None:
     if not data:
         raise ScriptError('what is to be forwarded?')
     stage.group.forward(name, *data)
-
-
-@command('read MEMBER N')
-def read(stage: Stage, words: Words) -> None:
-    stage.group.read(stage.running(words), words.number('the number of the read'))
 
 
 @command('transfer MEMBER to MEMBER')

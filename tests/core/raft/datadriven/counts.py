@@ -86,13 +86,6 @@ def match(stage: Stage, words: Words) -> None:
     compare(stage.group.progress(stage.leader(), name).match_index, words)
 
 
-@expectation('read MEMBER N OP INDEX|failed|none')
-def read(stage: Stage, words: Words) -> None:
-    name, number = stage.member(words), words.number('the number of the read')
-    index = stage.group.members[name].reads.get(number)
-    compare('' if index is None else 'failed' if index < 0 else str(index), words)
-
-
 @expectation('accepted')
 def accepted(stage: Stage, words: Words) -> None:
     words.end()

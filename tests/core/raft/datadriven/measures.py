@@ -10,7 +10,6 @@ from functools import partial
 
 from muster.core.raft import EntryKind
 
-from .effects import effects_of
 from .expectations import OPERATORS, Found, MismatchError, compare, expectation, shown
 from .harness import Group, node_log
 from .script import ScriptError, Words
@@ -51,10 +50,8 @@ MEASURES: dict[str, tuple[str, Callable[[Group, str], Found]]] = {
     'last': ('INDEX', lambda group, name: group[name].log.last_index),
     'commit': ('INDEX', lambda group, name: group[name].commit_index),
     'applied': ('"DATA" ...', lambda group, name: _quoted(group.data(name))),
-    'effects': (
-        '"DATA" ...',
-        lambda group, name: _quoted(effects_of(group.members[name].applied)),
-    ),
+    'lease': ('yes|no', lambda group, name: 'yes' if group.has_lease(name) else 'no'),
+    'settled': ('yes|no', lambda group, name: 'yes' if group[name].is_settled else 'no'),
     'durable': ('INDEX', lambda group, name: group[name].durable_index),
     'disk': ('TERM ...', _disk),
     'writes': ('NUMBER', lambda group, name: len(group.members[name].writes)),

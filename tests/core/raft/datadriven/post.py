@@ -13,8 +13,6 @@ from muster.core.raft import (
     Append,
     AppendReply,
     Propose,
-    ReadReply,
-    ReadRequest,
     SnapshotChunk,
     SnapshotReply,
     TakeOver,
@@ -38,8 +36,6 @@ KINDS: dict[str, tuple[type, Callable[[Any], bool]]] = {
     'empty-chunk': (SnapshotChunk, lambda one: not one.data),
     'chunk-reply': (SnapshotReply, lambda one: True),
     'proposal': (Propose, lambda one: True),
-    'read-request': (ReadRequest, lambda one: True),
-    'read-reply': (ReadReply, lambda one: True),
     'take-over': (TakeOver, lambda one: True),
 }
 

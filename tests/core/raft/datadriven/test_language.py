@@ -76,15 +76,6 @@ def test_the_example_of_the_page_is_what_happens() -> None:
         ('cluster a; crash a keeping 3 -> term = 0', 'a was not writing 3 records'),
         ('cluster a; crash a; tick a -> term = 0', 'a does not run'),
         ('cluster a; forget a 1 -> term = 0', 'a must be down'),
-        ('cluster a; repeat a k 1 -> term = 0', "'k' has no session: begin with `session"),
-        (
-            'cluster a leader=a; session a k; submit a k "x" -> term = 1',
-            'has heard of its session',
-        ),
-        (
-            'cluster a leader=a; propose a "x" -> effects = none',
-            'entry 2 is no command of a session',
-        ),
     ],
 )
 def test_a_scenario_that_makes_no_sense_cannot_be_played(text: str, words: str) -> None:
@@ -110,7 +101,7 @@ def test_a_scenario_that_makes_no_sense_cannot_be_played(text: str, words: str) 
         ('propose a "x"; drop to b; settle -> same last', 'same last', 'a: 2; b: 1; c: 2'),
         ('propose a "x" -> sent append = 3', 'sent append = 3', '2 append: 2'),
         ('tick -> waiting append > 0', 'waiting append > 0', '0'),
-        ('read a 1 -> read a 1 = none', 'read a 1 = none', '1'),
+        ('tick -> lease a = no', 'lease a = no', 'a: yes'),
         ('propose a "x" -> refused "no"', 'refused "no"', 'it was accepted'),
         ('propose b "x" -> refused "no"', 'refused "no"', "b is follower; the leader is 'a'"),
         ('propose b "x" -> term = 1', 'accepted', "refused: b is follower; the leader is 'a'"),

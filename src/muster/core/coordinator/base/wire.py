@@ -22,9 +22,6 @@ Each kind's message, who sends it, and to whom:
 - `raft.snapshot` (`SnapshotChunk`): from the leader; to a follower behind the compacted log.
 - `raft.snapshot_reply` (`SnapshotReply`): from a robot that is sent a snapshot; to the leader.
 - `raft.propose` (`Propose`): from a robot, with commands for the log; to the leader.
-- `raft.read` (`ReadRequest`): from a client of linearizable reads; no robot sends it; to the
-  leader.
-- `raft.read_reply` (`ReadReply`): from the leader; to the robot that asked.
 - `raft.take_over` (`TakeOver`): from a leader that hands over; to its successor.
 - `swim.ping` (`Ping`): from the leader, or every robot while there is none; to the probed robot.
 - `swim.ask` (`Ask`): from a robot whose probe timed out; to others, which probe for it.
@@ -118,8 +115,6 @@ from muster.core.raft.messages import (
     AppendReply,
     Message,
     Propose,
-    ReadReply,
-    ReadRequest,
     SnapshotChunk,
     SnapshotReply,
     TakeOver,
@@ -212,8 +207,6 @@ KINDS: dict[str, type[PeerMessage]] = {
     'raft.snapshot': SnapshotChunk,
     'raft.snapshot_reply': SnapshotReply,
     'raft.propose': Propose,
-    'raft.read': ReadRequest,
-    'raft.read_reply': ReadReply,
     'raft.take_over': TakeOver,
     'swim.ping': Ping,
     'swim.ask': Ask,
