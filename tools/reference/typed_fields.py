@@ -38,7 +38,7 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Any, TypedDict
 
-from muster.client.models import Model, RoleModel
+from muster.client.base_models import Model, RoleModel
 
 
 class WorkFields(Model):

@@ -26,7 +26,8 @@ from pydantic import (
 )
 
 from muster.client import wire
-from muster.client.models import Model, Moment, Name, PeriodModel, ShiftModel, Text
+from muster.client.base_models import Model, Name, Text
+from muster.client.models import Moment, PeriodModel, ShiftModel
 from muster.client.sites import DEFAULT_NAME
 from muster.client.transport import ANSWER_S
 from muster.core.operations.row import Operation

@@ -8,6 +8,8 @@ unknown field, or a count given as text, is an error. They check form only; the 
 skills, places and robots.
 """
 
+# ruff: noqa: RUF012
+
 from __future__ import annotations
 
 import contextlib
@@ -17,8 +19,9 @@ from datetime import date, datetime, timezone
 from typing import TYPE_CHECKING, Annotated, Any, Literal, TypeVar
 
 import pydantic
-from pydantic import AfterValidator, BeforeValidator, ConfigDict, Discriminator, Field, Tag
+from pydantic import AfterValidator, BeforeValidator, Discriminator, Field, Tag
 
+from muster.client.base_models import Amount, Model, Name, RoleModel, Text
 from muster.client.errors import InvalidRequestError
 from muster.core.patches import patch_of
 from muster.core.step_checks import rule_flaws
@@ -84,20 +87,11 @@ def _checked_parameters(value: dict[str, Any]) -> dict[str, Any]:
     return value
 
 
-def _checked_text(text: str) -> str:
-    if '\0' in text:
-        raise ValueError('text cannot hold the character U+0000')
-    return text
-
-
 def _span_schema(least: float = 0, most: float = MOST_AMOUNT) -> pydantic.WithJsonSchema:
     number = {'type': 'number', 'minimum': least, 'maximum': most}
     return pydantic.WithJsonSchema({'anyOf': [number, {'type': 'string'}]})
 
 
-Text = Annotated[str, Field(max_length=1024), AfterValidator(_checked_text)]
-Name = Annotated[str, Field(min_length=1, max_length=256), AfterValidator(_checked_text)]
-Amount = Annotated[float, Field(ge=0, le=MOST_AMOUNT)]
 _OR_TEXT = BeforeValidator(_duration)
 Duration = Annotated[float, Field(ge=0, le=MOST_AMOUNT), _OR_TEXT, _span_schema()]
 """[s], or text such as `5m`."""
@@ -120,19 +114,6 @@ Moment = Annotated[
         }
     ),
 ]
-
-
-class Model(pydantic.BaseModel):
-    """Base of the strict models."""
-
-    model_config = ConfigDict(
-        strict=True,
-        extra='forbid',
-        frozen=True,
-        allow_inf_nan=False,
-        use_attribute_docstrings=True,
-        defer_build=True,
-    )
 
 
 class PlaceModel(Model):
@@ -190,14 +171,6 @@ class LocationModel(Model):
     @property
     def stop(self) -> Stop:
         return _stops([self.where])[0]
-
-
-class RoleModel(Model):
-    """One robot of a coalition, and what it needs beyond the rest of the task."""
-
-    name: Name
-    capabilities: list[Name] = []
-    quantities: dict[Name, Amount] = {}
 
 
 def _checked_follow_up(work: WorkOptions) -> WorkOptions:

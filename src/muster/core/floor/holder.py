@@ -54,7 +54,7 @@ class Holder:
     """As it last reported, or as the ledger has it."""
     extra_m: float = 0.0
     """By how much that radius exceeds the team's default; negative for a smaller body."""
-    pair: Pair | None = None
+    pair: Pair[Holder] | None = None
     """While it holds the floor under a load, together with another robot."""
     is_disputed: bool = False
     """Its first pose is not accepted, so its request still says where the ledger has it."""

@@ -108,7 +108,7 @@ class Reservations(Generic[H]):
         self._update(holder)
         return True
 
-    def try_join(self, pair: Pair) -> Holder | None:
+    def try_join(self, pair: Pair[Holder]) -> Holder | None:
         """Grant the floor under a load if it is free or in use. Returns who else is on it."""
         both, leader = (pair.follower, pair.leader), pair.leader
         floor = pair.load_floor(leader, leader.line, leader.request.held.room_m)
@@ -347,7 +347,7 @@ def _fence_on(holder: Holder, line: list[complex], room_m: float, may_escape: bo
     return ''
 
 
-def _join(pair: Pair) -> tuple[Holder, Holder]:
+def _join(pair: Pair[Holder]) -> tuple[Holder, Holder]:
     """Make two robots one body, as wide as the widest of its parts."""
     both = pair.follower, pair.leader
     radius_cm = max(whole_cm(pair.half_m + SPARE_M), *(x.footprint.radius_cm for x in both))

@@ -9,8 +9,9 @@ from msgspec.structs import replace
 
 from muster.core import refusals
 from muster.core.ledger.commands import AcknowledgeAlert, NoteDelivery, SetAlerts
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.requests import accept, reject, rule
-from muster.core.ledger.section import KEPT, LOST, Correction, Field, Scope, Section, fields
+from muster.core.ledger.section import KEPT, LOST, Field, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.types import NOTICES, SKIPPED, Acknowledgement, Response, SkipDelivery, asked_by
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import EndClosure, SetLane
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.requests import rule, set_lane
-from muster.core.ledger.section import KEPT, Correction, Names, Scope, Section, fields
+from muster.core.ledger.section import KEPT, Names, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.site.renames import renamed_lane
 from muster.core.site.rules import lane

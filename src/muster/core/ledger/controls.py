@@ -37,10 +37,11 @@ from muster.core.ledger.commands import (
     SetPause,
     SetStops,
 )
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.holders import note_unloaded
 from muster.core.ledger.requests import accept, reject, rule
-from muster.core.ledger.section import LOST, SHARED, Correction, Scope, Section, fields
+from muster.core.ledger.section import LOST, SHARED, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.stops.table import NO_STOPS
 from muster.core.text import no_such_robot

@@ -10,8 +10,9 @@ from typing import TypeVar
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import NoteDemand, SetIdleOrders
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
-from muster.core.ledger.section import KEPT, SHARED, Correction, Field, Names, Scope, Section
+from muster.core.ledger.section import KEPT, SHARED, Field, Names, Scope, Section
 from muster.core.ledger.state import Applied, LedgerState
 from muster.core.services.demand.types.history import MINUTE_S, Origin
 from muster.core.site.renames import renamed_stop

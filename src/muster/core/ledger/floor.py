@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from muster.core.floor.messages import UNKNOWN_LEVEL, Hold, Strip
 from muster.core.ledger.commands import ClearFloor, SetFloor, SetRadio, SetVehicle
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.reach import note_reach
 from muster.core.ledger.loads.holders import follow_vehicle, note_unloaded
@@ -18,7 +19,6 @@ from muster.core.ledger.section import (
     LOST,
     SHARED,
     Backup,
-    Correction,
     Field,
     Names,
     Scope,

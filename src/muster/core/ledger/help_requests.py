@@ -16,9 +16,10 @@ from msgspec.structs import replace
 
 from muster.core import refusals
 from muster.core.ledger.commands import AnswerHelp, NoteHelp
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.requests import accept, reject
-from muster.core.ledger.section import LOST, Correction, Scope, Section, fields
+from muster.core.ledger.section import LOST, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER
 from muster.core.types import TAKEN_OVER, HelpRequest, Outcome, TakeControl, TaskState, person_of

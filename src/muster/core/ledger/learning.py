@@ -8,8 +8,9 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import SetModel, SteerLearning
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.requests import accept
-from muster.core.ledger.section import KEPT, Backup, Correction, Scope, Section, fields
+from muster.core.ledger.section import KEPT, Backup, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.services.learning.types.model import TeamModel
 

@@ -19,7 +19,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator
 from struct import pack
-from typing import TypeVar
+from typing import ClassVar, TypeVar
 
 import msgspec
 
@@ -53,7 +53,7 @@ from muster.core.ledger.jobs.review import with_jobs
 from muster.core.ledger.jobs.section import SECTION as STATIONS
 from muster.core.ledger.loads.section import SECTION as LOADS
 from muster.core.ledger.receipts import work_digest
-from muster.core.ledger.section import DUTY, SHARED, Field
+from muster.core.ledger.section import DUTY, SHARED, Field, Section
 from muster.core.ledger.state import (
     Applied,
     Change,
@@ -108,7 +108,7 @@ _EMPTY = {one.name: one.write(getattr(LedgerState(), one.name)) for one in _STOR
 class Ledger(LedgerState):
     """The state, and the one way to change it."""
 
-    sections = SECTIONS
+    sections: ClassVar[tuple[Section, ...]] = SECTIONS
 
     def apply(self, command: commands.Command) -> Applied:
         """Change the state by one committed command."""

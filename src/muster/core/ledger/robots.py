@@ -24,20 +24,12 @@ from muster.core.ledger.commands import (
     RecoverTeam,
 )
 from muster.core.ledger.controls import note_loss, note_restart
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature, names
 from muster.core.ledger.homes import forget_squad
 from muster.core.ledger.loads.holders import begin_table
 from muster.core.ledger.resources import free_all
-from muster.core.ledger.section import (
-    LOST,
-    SHARED,
-    Correction,
-    Field,
-    Scope,
-    Section,
-    fields,
-    set_field,
-)
+from muster.core.ledger.section import LOST, SHARED, Field, Scope, Section, fields, set_field
 from muster.core.ledger.setbacks import note_loss_at_work
 from muster.core.ledger.state import AFTERLIFE, Applied, Change, KeptWork, LedgerState, RosterEntry
 from muster.core.ledger.work import release_all

@@ -10,9 +10,10 @@ from msgspec.structs import replace
 
 from muster.core import refusals
 from muster.core.ledger.commands import AdvanceRollout, FollowRollouts, StartRollout, SteerRollout
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.requests import accept, reject
-from muster.core.ledger.section import LOST, Correction, Scope, Section, fields
+from muster.core.ledger.section import LOST, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.model_versions import Rollout, Rollouts, Stage
 from muster.core.types import asked_by

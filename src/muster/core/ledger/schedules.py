@@ -32,19 +32,11 @@ from msgspec.structs import replace
 
 from muster.core import refusals
 from muster.core.ledger.commands import FireSchedule, RemoveSchedule, SetSchedule
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import make_tasks
 from muster.core.ledger.requests import accept, reject, rule
-from muster.core.ledger.section import (
-    KEPT,
-    Backup,
-    Correction,
-    Field,
-    Names,
-    Scope,
-    Section,
-    keyed_field,
-)
+from muster.core.ledger.section import KEPT, Backup, Field, Names, Scope, Section, keyed_field
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
 from muster.core.ledger.task_index import SCHEDULE as SCHEDULE
 from muster.core.missions import CLEANUP_OF

@@ -14,7 +14,7 @@ import enum
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
-from muster.core.time_steps import Cause, TimeStep
+from muster.core.ledger.correction import Correction
 from muster.core.types import RobotId
 
 if TYPE_CHECKING:
@@ -77,30 +77,6 @@ def keyed_field(name: str, restore: Restore, key: Callable[[Any], object]) -> Fi
     return Field(
         name, restore, lambda x: tuple(x.values()), lambda x: {key(one): one for one in x}
     )
-
-
-class Correction(NamedTuple):
-    """A correction of team time."""
-
-    step: TimeStep
-    wrong_since: float
-    """[s] If the step adds the time for which the team was off, earlier waits include that."""
-    is_complete: bool
-    """The team has `Feature.SECTIONS`. Earlier releases moved only tasks and schedules."""
-
-    @property
-    def by_s(self) -> float:
-        """The error of the clock. Time that has truly passed during a power cut is none."""
-        return 0.0 if self.step.cause is Cause.POWER_OFF else self.step.after - self.step.before
-
-    def shift(self, moment: float, began: float | None = None) -> float:
-        """Return the corrected start of a wait, or the end of one that `began` earlier."""
-        is_moved = self.is_complete and (moment if began is None else began) > self.wrong_since
-        return max(moment + self.by_s, 1e-3) if moment and is_moved else moment  # 0 means never.
-
-    def keep_order(self, stamp: float) -> float:
-        """Return a past event's time, moved back if later events would seem to precede it."""
-        return self.shift(stamp) if self.by_s < 0 else stamp
 
 
 class Backup(NamedTuple):

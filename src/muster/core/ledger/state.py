@@ -11,10 +11,10 @@ from __future__ import annotations
 
 import enum
 from collections import Counter
-from collections.abc import Collection, Iterator, KeysView, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, KeysView, Mapping
 from itertools import filterfalse, islice
 from operator import attrgetter
-from typing import Any, ClassVar, NamedTuple
+from typing import Any, ClassVar, NamedTuple, Protocol
 
 import msgspec
 
@@ -22,12 +22,12 @@ from muster.core.alerts import OpenAlert
 from muster.core.floor.messages import Hold
 from muster.core.formats import SNAPSHOT
 from muster.core.ledger.commands import Command, RecoverTeam
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.table import JobRecord as JobRecord
 from muster.core.ledger.jobs.table import JobTable
 from muster.core.ledger.loads.table import REMEMBERED_CONTAINERS, LoadRow, LoadTable
 from muster.core.ledger.receipts import Receipts, task_name, task_number
-from muster.core.ledger.section import Section
 from muster.core.ledger.task import LIFE, LONGEST_SEQUENCE, Task, with_cargo
 from muster.core.ledger.task_index import TaskIndex, oldest_first
 from muster.core.loads import named_load, with_default_transfers
@@ -287,6 +287,18 @@ class LedgerContents(msgspec.Struct, frozen=True):
     containers: tuple[str, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
+class SectionHooks(Protocol):
+    """The columns of a `Section` that a rule calls for every section."""
+
+    @property
+    def renamed(self) -> Callable[[LedgerState, Mapping[str, str]], None] | None:
+        """Replaces former names of places."""
+
+    @property
+    def time_stepped(self) -> Callable[[LedgerState, Correction], Iterable[Change] | None] | None:
+        """Follows a correction of team time."""
+
+
 class LedgerState:
     """Tasks, requests, roster, paths, reservations, lanes, and what the team has survived.
 
@@ -296,7 +308,7 @@ class LedgerState:
         go to one of them, which sees to it.
     """
 
-    sections: ClassVar[tuple[Section, ...]] = ()
+    sections: ClassVar[tuple[SectionHooks, ...]] = ()
 
     def __init__(self, is_of_units: bool = False) -> None:
         self.is_of_units = is_of_units

@@ -41,6 +41,7 @@ from muster.core.ledger.commands import (
     TakeOrders,
     TradeTasks,
 )
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.history import follow_clock
 from muster.core.ledger.rounds import order_round
@@ -48,7 +49,6 @@ from muster.core.ledger.section import (
     KEPT,
     LOST,
     Backup,
-    Correction,
     Field,
     Names,
     Scope,

@@ -17,9 +17,10 @@ Time during which the whole team was off counts towards a wait.
 from __future__ import annotations
 
 from muster.core.ledger.commands import SetTime, StepTime
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.requests import accept, reject
-from muster.core.ledger.section import SHARED, Correction, Scope, Section, fields
+from muster.core.ledger.section import SHARED, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.time_steps import Cause, TimeStep, duration_text, guessed_since
 

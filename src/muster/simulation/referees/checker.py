@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Protocol
 
+from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.loads import LIES_AT_M
 from muster.core.types import GroupId, Pose2D, RobotId, Stop, TaskId, separation
@@ -69,6 +70,12 @@ class Checker(Judge):
     def __init__(self, run: Run, report: Report) -> None:
         self._run, self._report = run, report
         self._bodies = bodies_of(run)
+
+    def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
+        """A skill has run for one period, and has returned this step."""
+
+    def work_ended(self, body: KinematicBody, work: StartTask, last: SkillStep) -> None:
+        """A body has ended a task, a step of a mission, or an errand."""
 
 
 def bodies_of(run: Run) -> dict[RobotId, KinematicBody]:

@@ -16,7 +16,7 @@ from muster.core.types import GroupId, Request, RobotId
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.parcels import TrueMove
-from muster.simulation.referees.checker import Run, bodies_of
+from muster.simulation.referees.checker import Checker, Run, bodies_of
 from muster.simulation.referees.deliveries import DeliveryChecker
 from muster.simulation.referees.judge import Judge
 from muster.simulation.referees.people import PeopleChecker
@@ -39,7 +39,8 @@ class Checks:
         """By invariant, the part that is not checked; empty for all of it."""
         self._run = run
         self._judges: list[Judge] = []
-        self._step_judges: list[Judge] = []
+        self._checkers: list[Checker] = []
+        self._step_judges: list[Checker] = []
         """The few judges that need every step of a skill, which is the most frequent fact."""
         built: set[Build] = set()
         for row in (*INVARIANTS, *FURTHER_RULES):
@@ -94,8 +95,10 @@ class Checks:
     def attach(self, judge: Judge, *invariants: str) -> None:
         """Add a judge, and name the rows of the table that have none without it."""
         self._judges.append(judge)
-        if type(judge).skill_stepped is not Judge.skill_stepped:
-            self._step_judges.append(judge)
+        if isinstance(judge, Checker):
+            self._checkers.append(judge)
+            if type(judge).skill_stepped is not Checker.skill_stepped:
+                self._step_judges.append(judge)
         for name in invariants:
             del self.unchecked[name]
 
@@ -137,7 +140,7 @@ class Checks:
 
     def _work_ended(self, body: KinematicBody, last: SkillStep) -> None:
         if (work := body.work) is not None:
-            for judge in self._judges:
+            for judge in self._checkers:
                 judge.work_ended(body, work, last)
 
 

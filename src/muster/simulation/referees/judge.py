@@ -13,8 +13,6 @@ if TYPE_CHECKING:
     from muster.core.ledger.commands import Command
     from muster.core.ledger.ledger import Ledger
     from muster.core.types import GroupId, Request, RobotId
-    from muster.execution.skills import SkillStep
-    from muster.simulation.bodies.kinematic import KinematicBody
     from muster.simulation.bodies.parcels import TrueMove
 
 
@@ -23,12 +21,6 @@ class Judge:
 
     def began(self, robot: RobotId, start: StartTask) -> None:
         """A body begins a task, or a step of a mission."""
-
-    def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
-        """A skill has run for one period, and has returned this step."""
-
-    def work_ended(self, body: KinematicBody, work: StartTask, last: SkillStep) -> None:
-        """A body has ended a task, a step of a mission, or an errand."""
 
     def load_moved(self, move: TrueMove) -> None:
         """Hands have taken or lost a load, or a person has moved one."""

@@ -10,17 +10,14 @@ floor of the load follows from the floor of the two, so the ledger's records of 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from typing import Generic, Protocol, TypeVar
 
 from muster.core.floor import geometry
 from muster.core.floor.carrying.train import STRAIGHT_M, Train, chords
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Shape, to_segment
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.messages import Load
-
-if TYPE_CHECKING:
-    from muster.core.floor.holder import Holder
+from muster.core.floor.messages import FloorRequest, Load, Strip
 
 MOVED_M = 0.08
 """[m] from the end of the track at which the leader has extended it."""
@@ -32,10 +29,28 @@ THINNER_M = 0.1
 """[m] by which the floor of a thin load is narrower than that of a robot."""
 
 
-class Pair:
+class Carrier(Protocol):
+    """The parts of a `floor.holder.Holder` that a pair reads."""
+
+    request: FloorRequest
+    line: list[complex]
+
+    @property
+    def margin_m(self) -> float:
+        """The doubt about its pose."""
+
+    @property
+    def strips(self) -> tuple[Strip, ...]:
+        """All floor that it may be on."""
+
+
+Robot = TypeVar('Robot', bound=Carrier)
+
+
+class Pair(Generic[Robot]):
     """Two robots whose footprints name each other."""
 
-    def __init__(self, graph: FloorGraph, leader: Holder, follower: Holder, load: Load) -> None:
+    def __init__(self, graph: FloorGraph, leader: Robot, follower: Robot, load: Load) -> None:
         self.leader, self.follower = leader, follower
         self.span_m, self.half_m = load.span_cm / 100, load.width_cm / 200
         self.has_no_route = False
@@ -48,7 +63,7 @@ class Pair:
         self.track = [*follower.line, self._ahead[0]]
         """The line on which the leader has walked, from the follower on."""
 
-    def mate_of(self, holder: Holder) -> Holder:
+    def mate_of(self, holder: Robot) -> Robot:
         return self.follower if holder is self.leader else self.leader
 
     def note_route(self, is_found: bool) -> None:
@@ -80,7 +95,7 @@ class Pair:
         ends = self.follower.line[0], self.leader.line[0]
         return Train((ends[0], *self.track[1:-1], ends[1]), self.span_m)
 
-    def load_floor(self, holder: Holder, line: Sequence[complex], room_m: float) -> list[Shape]:
+    def load_floor(self, holder: Robot, line: Sequence[complex], room_m: float) -> list[Shape]:
         """All floor that the load may be on while one of the two is on a strip."""
         graph, mate = self._graph, self.mate_of(holder)
         extra_m = max(self.half_m + SPARE_M - graph.config.radius_m, -THINNER_M)

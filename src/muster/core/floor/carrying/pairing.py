@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 
 from muster.core.floor.carrying.pair import Pair
 from muster.core.floor.graph import FloorGraph
+from muster.core.floor.holder import Holder
 from muster.core.floor.messages import Carrying
 from muster.core.floor.walker import Walker
 from muster.core.types import RobotId
@@ -45,7 +46,7 @@ def _barred_m(ready: Walker, mate: Walker) -> float:
     return abs(mate.goals[-1] - ready.shapes[0][0][0])
 
 
-def claims(graph: FloorGraph, walkers: Mapping[RobotId, Walker]) -> Iterator[Pair]:
+def claims(graph: FloorGraph, walkers: Mapping[RobotId, Walker]) -> Iterator[Pair[Holder]]:
     """The pairs that are ready for the floor under their load, and do not have it yet."""
     crews: dict[str, list[Walker]] = defaultdict(list)
     for one in walkers.values():

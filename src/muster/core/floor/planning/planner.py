@@ -17,6 +17,7 @@ from muster.core.floor.config import WIDE_M
 from muster.core.floor.fences import Fence
 from muster.core.floor.geometry import Circle, Floats, enters, segments
 from muster.core.floor.graph import BARRED_M, NEVER_S, ON_LANE_S, FloorGraph
+from muster.core.floor.holder import Holder
 from muster.core.floor.kernels.arrays import MOST_STAGES
 from muster.core.floor.moves import MOVE_M
 from muster.core.floor.planning.arc_costs import ArcCosts, Costs
@@ -155,7 +156,7 @@ class Planner:
         allows = partial(self.costs.rules(behind).allows, behind)
         return [spot for spot in spots if allows(*(point, self.graph.spots[spot])[::order])]
 
-    def must_swap(self, pair: Pair) -> bool:
+    def must_swap(self, pair: Pair[Holder]) -> bool:
         """Whether only the leader of a pair may use the floor between the two."""
         follower_may, leader_may = (
             all(self.costs.rules(one).allows(one, *leg) for leg in segments(pair.track))

@@ -8,20 +8,12 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import ChooseStations, ConfirmTask, ReviewStations
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs import reports
 from muster.core.ledger.jobs.choice import choose_stations
 from muster.core.ledger.jobs.table import JobTable
-from muster.core.ledger.section import (
-    KEPT,
-    LOST,
-    Backup,
-    Correction,
-    Field,
-    Scope,
-    Section,
-    fields,
-)
+from muster.core.ledger.section import KEPT, LOST, Backup, Field, Scope, Section, fields
 from muster.core.ledger.state import LedgerState
 from muster.core.waits import Wait
 

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import NoteCargo, SetHiddenLoads
+from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.heirs import pass_report_on
 from muster.core.ledger.jobs import stock
@@ -23,16 +24,7 @@ from muster.core.ledger.loads.history import (
 from muster.core.ledger.loads.releases import follow_release, forget_searches, is_late_release
 from muster.core.ledger.loads.table import LoadRow, LoadTable, Location
 from muster.core.ledger.requests import accept, reject, rule
-from muster.core.ledger.section import (
-    KEPT,
-    SHARED,
-    Backup,
-    Correction,
-    Field,
-    Names,
-    Scope,
-    Section,
-)
+from muster.core.ledger.section import KEPT, SHARED, Backup, Field, Names, Scope, Section
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.loads import FINDINGS, IN_HANDS, LoadEvent
 from muster.core.site.renames import renamed_cargo
