@@ -67,6 +67,9 @@ class Waiting:
         self._immobile_since = math.inf
         self._waited_s = 0.0
         self._lifts_in_use: tuple[str, ...] = ()
+        self._kept_from_room: Wait | None = None
+        """What last held the body up while it made room for a teammate that still waits for it.
+        The controller ends that errand whenever it drops the plan, which is no progress."""
         self._obstructed_at = self._stood_by_choice_at = self._queued_at = -math.inf
         self._ticked_at = self._runs_since = -math.inf
         """When it last ran, and since when it has run without being frozen."""
@@ -80,6 +83,7 @@ class Waiting:
             errands = self._errands() if self._state.report.is_fit else {}
             held_up = self._between_attempts(errands) if errands or self._failed else None
             held_up = (self.body.wait if self.body.whereabouts.is_retreating else None) or held_up
+            held_up = held_up or (self._kept_from_room if self._state.report.is_fit else None)
             is_stalled = held_up is not None or not TO_ANY_SPOT.isdisjoint(errands)
             is_stalled |= self._state.control.is_taken
             self._headway.since = min(self._headway.since, now.work) if is_stalled else math.inf
@@ -87,6 +91,10 @@ class Waiting:
         else:
             stalled_s = self._measure(running, now.work)
             wait = standstill or self._while_busy(running, stalled_s, now.work)
+            if running.errand is not Errand.MAKE_ROOM or stalled_s == 0.0:
+                self._kept_from_room = None
+            elif wait is not None and wait.kind in (WaitKind.PERSON, WaitKind.OBSTACLE):
+                self._kept_from_room = wait
         self.wait = wait.after(self.wait, now.node) if wait is not None else None
         self._waited_s = now.node - self.wait.since if self.wait is not None else 0.0
 
@@ -117,6 +125,8 @@ class Waiting:
         if grant.obstructions is not None and grant.obstructions != known.all:
             known.all = grant.obstructions
         state.is_barred, self._lifts_in_use = grant.is_barred, grant.lifts_in_use
+        if not grant.is_followed:
+            self._kept_from_room = None
         if (running := state.running) is not None:
             # A verdict on an earlier report may be about the task before.
             is_current = grant.heard_at - now.lag_s > self._headway.aimed_at + PERIOD_S
