@@ -79,7 +79,6 @@ SHORT_RUNS = (
     short_run(
         'learning', '--quick', '', ('duration_error', 'federated_vs_local'), (pytest.mark.physics,)
     ),
-    short_run('totes', '--quick', '', ('worst_of_bound', 'failed_tasks', 'violations')),
     short_run('loads', '--quick', '', ('false_done', 'table_wrong', 'unfinished')),
     short_run('month', '--quick', '', ('loads_wrong', 'memory_late_vs_early')),
     short_run(
@@ -159,6 +158,7 @@ SHORT_RUNS = (
     ),
     short_run('startup', '--quick', '', ('ready_vs_bare_nodes', 'rejoin_s'), REAL_TIME),
     short_run('talk', '', 'bench.SEEDS = 1', ('envelopes_wifi_working',)),
+    short_run('totes', '--quick', '', ('worst_of_bound', 'failed_tasks', 'violations')),
     short_run('traffic', '--quick', '', ('waiting_share_4', 'contacts'), (pytest.mark.physics,)),
     short_run(
         'trust',
