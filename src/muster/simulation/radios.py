@@ -57,7 +57,7 @@ class Radios:
 
     def _check(self, robot: SimulatedRobot, stay: Stay) -> None:
         """The marks are those of the robot's version of the site. Without marks and retreats, a
-        robot that senses its neighbours may do non-exclusive work alone."""
+        robot that senses its neighbours may do non-exclusive work alone, and any in its lease."""
         body, now = robot.body, self._shared.agenda.now
         if not isinstance(body, KinematicBody) or body.executor is None:
             return
@@ -66,7 +66,8 @@ class Radios:
         may_be_alone = self._terrain.shows_neighbours and not (
             marks or robot.config.radio.retreat_m
         )
-        is_free = may_be_alone and not (body.work and body.work.spec.exclusive)
+        has_lease = stay.is_within(now, robot.config.membership.lease_s)
+        is_free = may_be_alone and (has_lease or not (body.work and body.work.spec.exclusive))
         speed = 0.0 if is_free else math.hypot(body.legs.velocity.vx, body.legs.velocity.vy)
         near = (one for one in marks if speed and one.covers(body.pose, APPROACH_M))
         if offence := stay.offence(now, speed, near):

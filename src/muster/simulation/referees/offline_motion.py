@@ -36,6 +36,10 @@ class Stay:
         self._metres, self._speed = retreat_m, RETREAT_SPEED
         self._seconds = RETREAT_SPARE_S + retreat_m / RETREAT_SPEED
 
+    def is_within(self, now_s: float, seconds: float) -> bool:
+        """Return whether a body that may walk for so long without radio may still be moving."""
+        return (now_s - self._began_s) / self._rate < seconds + BRAKES_S
+
     def offence(self, now_s: float, speed: float, near: Iterable[Mark]) -> str:
         """Take the true speed since the last call. Returns the bound that is broken, if any."""
         for mark in near:
