@@ -94,6 +94,7 @@ ONCE_FAILED_WITH_ORDERS = {
     22131: 'two tasks waited for each other at a slot into which a load had fallen',
     22178: 'a squad kept a load for a cancelled task, although an operator had freed it',
     22752: 'a checker counted the time without radio against a robot that had work again',
+    22926: 'a delivery whose load lay at its goal was taken to have emptied its first stop',
 }
 
 

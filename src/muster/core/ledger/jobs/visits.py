@@ -19,6 +19,7 @@ import msgspec
 from msgspec.structs import replace
 
 from muster.core.ledger.cargo import taken_in
+from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.counts import change_stock, follow_moves, note_miss, take_unknown
 from muster.core.ledger.loads.history import newest_of
 from muster.core.ledger.loads.kits import wait_for_kit
@@ -294,12 +295,21 @@ def _assume_take(state: LedgerState, task: Task, visit: Visit) -> None:
     listed = [x for x in rows if x and (x.location, x.holder) == (Location.STATION, name)]
     for row in listed:
         table.locate(row.name, Location.GONE, name, state.last_stamp)
-    if listed or visit.is_counted:
+    if listed or visit.is_counted or _was_seen_elsewhere(state, task, visit):
         return
     if visit.loads:
         change_stock(state, name, -1, visit.loads[0])
     else:
         take_unknown(state, name)
+
+
+def _was_seen_elsewhere(state: LedgerState, task: Task, visit: Visit) -> bool:
+    """Return whether a task's own robot has found its load in another station than a visit's."""
+    row = state.loads.rows.get(visit.loads[0]) if visit.loads else None
+    if row is None or row.location != Location.STATION or row.holder == visit.station:
+        return False
+    seen = {(x.name, x.place) for x in task.findings or () if x.event == LoadEvent.SEEN}
+    return (row.name, row.holder) in seen and state.all_have(Feature.KEPT_FACTS)
 
 
 def _was_delivered(state: LedgerState, task: Task, visit: Visit) -> bool:
