@@ -115,6 +115,35 @@ def test_a_change_of_leader_while_a_robot_turns_loses_no_load(tmp_path, after_s)
         assert sum(counts.values()) == 1
 
 
+@pytest.mark.slow
+@pytest.mark.sweep
+@pytest.mark.parametrize('squads', ['aaa', 'aaab'])
+@pytest.mark.parametrize('after_s', [0.0, 0.1])
+@pytest.mark.parametrize('stays_down', [False, True])
+def test_a_robot_that_falls_silent_as_it_turns_leaves_true_counts(
+    tmp_path, squads, after_s, stays_down
+):
+    rack = {'slot_1': {'group': 'rack'}, 'press': {'group': 'rack', 'count': 1}}
+    with Plant(tmp_path, squads, {'tote': 'conveyor'}, stations=rack) as plant:
+        order = plant.client.submit_mission(MOVE)
+        plant.run_until(lambda: plant.locate_load('tote').carrier)
+        robot = plant.locate_load('tote').carrier
+        plant.run_until(lambda: plant.pose(robot).x > 0)
+        plant.client.report_station('press', 'empty')
+        plant.run(after_s)
+        if stays_down:  # A person carries it off, since its floor covers the load.
+            plant.switch_off(robot)
+            plant.run(10)
+            plant.move(robot, (12, 8))
+            plant.client.clear_floor(robot)
+        else:
+            plant.inject('roaming', robot, severity=5, duration_s=5)
+        plant.finish(order)
+        counts = {name: plant.station(name).count for name in rack}
+        assert counts == {name: int(name == plant.place_of('tote')) for name in rack}
+        assert sum(counts.values()) == 1
+
+
 @teams
 def test_a_robot_waits_at_the_source_of_a_standing_order_before_its_first_load(tmp_path, squads):
     fields = {

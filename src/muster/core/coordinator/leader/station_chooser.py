@@ -69,9 +69,11 @@ class StationChooser:
     def applied(self, result: Applied) -> None:
         """Note the tasks that a command has changed."""
         jobs = self._ledger.job_records
-        for change in result.changes if jobs else ():
+        for change in result.changes if jobs or self._unseen else ():
             self._is_freed |= change.kind in FREEING
-            if change.task_id in jobs and change.kind != 'station_chosen':
+            if change.task_id not in jobs:  # Without the feature, `due` removes none.
+                self._unseen.pop(change.task_id, None)
+            elif change.kind != 'station_chosen':
                 self._unseen[change.task_id] = None
 
     def due(self) -> ChooseStations | None:
