@@ -370,3 +370,33 @@ def test_a_robot_that_gives_way_again_and_again_raises_an_alert(tmp_path):
                 break
             team.remove_person('ann')
         assert [one.code for one in team.client.alerts()] == ['robot_stuck']
+
+
+def gives_way(team, seconds):
+    """Whether a robot in the aisle backs away from somebody who stands there for a time."""
+    team.run_until(lambda: 3.0 < where(team).real < 4.5, 30)
+    team.place_person('ann', (6.5, 0))
+    team.run(1.5)
+    stopped_at = where(team).real
+    gaps, _ = follow(team, seconds, lambda _: 6.5 + 0j)
+    assert gaps.min() > 0.9
+    team.remove_person('ann')
+    return where(team).real < stopped_at - 0.5
+
+
+@pytest.mark.parametrize(
+    ('world', 'stays_s', 'again'),
+    [({'walls': AISLE}, 7, False), ({'walls': AISLE}, 20, True), (DEAD_END, 7, True)],
+    ids=['she can turn back', 'she insists', 'she has no other way'],
+)
+def test_a_robot_that_has_backed_out_of_an_aisle_twice_takes_its_turn(
+    tmp_path, world, stays_s, again
+):
+    with team_in(tmp_path, {}, **world) as team:
+        task = team.client.submit('go_to', ['c'])
+        assert [gives_way(team, x) for x in (7, 7, stays_s)] == [True, True, again]
+        finish(team, task)
+        if not again:
+            finish(team, team.client.submit('go_to', ['a']))
+            team.client.submit('go_to', ['c'])
+            assert gives_way(team, 7)

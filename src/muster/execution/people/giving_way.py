@@ -5,6 +5,9 @@
 
 The spot is outside doorways and aisles, and off the lanes where there is room, because that person
 must be able to leave. If somebody comes up to the waiting robot, it moves on to another spot.
+
+A slow robot could back out of a busy aisle for ever. After twice, the turn is therefore its own:
+it still stands for each person, but backs out only for those who cannot turn back, or who stay.
 """
 
 from __future__ import annotations
@@ -12,6 +15,7 @@ from __future__ import annotations
 import cmath
 import itertools
 import math
+from collections import deque
 from collections.abc import Iterator, Sequence
 
 import numpy as np
@@ -41,6 +45,8 @@ MOVING = 0.1
 """[m/s and rad/s] from which a body walks or turns."""
 HIDDEN_S = 8.0
 """[s] for which a robot stands on its spot for somebody whom it does not see from there."""
+TURN_AFTER = 2
+"""Times that a robot backs away at one place before it takes its turn."""
 
 
 class GivingWay:
@@ -62,12 +68,16 @@ class GivingWay:
         """It has waited in vain for somebody whom it could not see, on its way to that stop."""
         self._is_settled = False
         """False while the body makes do with where it stands, or is on its way out of an aisle."""
+        self._backed_from: deque[tuple[Pose2D, complex]] = deque(maxlen=16)
+        """The stops that it has yet to reach, and where it has backed away on the way to them."""
 
     def spot(
         self, step: SkillStep, view: BodyView, situation: Situation, now: float
     ) -> Pose2D | None:
         """Return where to wait, or None. A pair with a load cannot back out, so it stays."""
         here, stop = view.pose, next(iter(step.stops or step.path[-1:]), None)
+        for entry in [x for x in self._backed_from if separation(here, x[0]) < IN_WAY_M]:
+            self._backed_from.remove(entry)
         if stop != self._stop or step.outcome is not None or step.load:
             self._spot, self._stop, self._has_looked = None, stop, False
             return None
@@ -78,8 +88,12 @@ class GivingWay:
             self._left = []
         end = Pose2D(stop.x, stop.y, 0.0, here.level)
         is_waiting = self._spot is not None
-        walk = Approach(_point(here), end, self._path, separation(here, stop), is_waiting)
+        has_turn = not is_waiting and self._times_backed(stop, here) >= TURN_AFTER
+        left_m = separation(here, stop)
+        walk = Approach(_point(here), end, self._path, left_m, is_waiting, has_turn)
         if not self._must_wait(walk, view, situation, now):
+            if is_waiting and abs(walk.here - self._path[0]) > IN_WAY_M:
+                self._backed_from.append((stop, self._path[0]))
             self._spot = None
         elif not self._may_stay(view, situation):
             self._choose(walk, view, situation)
@@ -91,6 +105,10 @@ class GivingWay:
         unseen = math.radians(360.0 - self.config.view_deg) / 2
         is_in_view = not unseen or abs(bearing) < (math.pi - unseen) / 2
         return 0.0 if is_in_view else math.copysign(TURN_LIMIT, bearing)
+
+    def _times_backed(self, stop: Pose2D, here: Pose2D) -> int:
+        places = (at for one, at in self._backed_from if one == stop)
+        return sum(abs(at - _point(here)) < LOOKS_M for at in places)
 
     def _must_wait(self, walk: Approach, view: BodyView, situation: Situation, now: float) -> bool:
         """Whether somebody goes first, or did so when the body last saw them."""

@@ -13,6 +13,7 @@ import numpy as np
 from muster.core.floor import geometry
 from muster.core.floor.geometry import Segment
 from muster.core.floor.walker import LONG_STAY_S
+from muster.core.progress.recovery import STALL_S
 from muster.core.traffic.spots import STEP_M, Spots, on_grid
 from muster.core.types import Pose2D
 from muster.execution.people.tracks import WALKING_SPEED, PeopleTracks, Track
@@ -53,6 +54,8 @@ class Approach:
     left_m: float
     """From the robot to the stop, in a straight line."""
     is_waiting: bool
+    has_turn: bool
+    """It has backed away here so often that it would never get through by giving way."""
 
 
 def first_person(people: PeopleTracks, walk: Approach, situation: Situation) -> complex | None:
@@ -63,16 +66,27 @@ def first_person(people: PeopleTracks, walk: Approach, situation: Situation) -> 
     for one in people.tracks:
         stays = walk.is_waiting or one.spot in standing
         course = people.course(one, walk.here)
+        may_pass = not (walk.has_turn and _can_turn_back(one, people, walk, situation))
         if (
             (stays and _has_stop(one, walk, situation))
-            or _needs_passage(one, stays, walk, situation.spots)
-            or (stays and _is_too_near(one, walk, situation))
+            or (may_pass and _needs_passage(one, stays, walk, situation.spots))
+            or (may_pass and stays and _is_too_near(one, walk, situation))
             or (stays and _would_be_trapped(one, walk, situation))
             or (walk.is_waiting and _comes_towards(one, course, walk))
             or (situation.people_go_first and _heads_for_path(one, course, walk))
         ):
             return one.at
     return None
+
+
+def _can_turn_back(
+    person: Track, people: PeopleTracks, walk: Approach, situation: Situation
+) -> bool:
+    """Whether somebody can leave a narrow place to the robot, and does not insist on it."""
+    if situation.people_go_first or people.stood_s(person) > STALL_S:
+        return False
+    spots, at = situation.spots, _pose(person.at, walk.stop.level)
+    return not spots.is_tight(at) or bool(spots.way_out(at, [walk.here]))
 
 
 def _has_stop(person: Track, walk: Approach, situation: Situation) -> bool:

@@ -54,13 +54,17 @@ class PeopleTracks:
 
     @property
     def standing(self) -> list[complex]:
-        return [one.spot for one in self.tracks if self._taken_at - one.since >= STILL_S]
+        return [one.spot for one in self.tracks if self.stood_s(one) >= STILL_S]
+
+    def stood_s(self, person: Track) -> float:
+        """Return for how long somebody has stayed on their spot."""
+        return self._taken_at - person.since
 
     def course(self, person: Track, robot: complex) -> tuple[complex, complex]:
         """Return where a person is, and where they will soon be if a robot lets them."""
         if abs(person.velocity) > WALKING_SPEED:
             return person.at, person.at + person.velocity * COURSE_S
-        has_paused = self._taken_at - person.since < COURSE_S
+        has_paused = self.stood_s(person) < COURSE_S
         is_held_up = has_paused and abs(robot - person.at) < HELD_UP_M
         return person.at, person.at + 2 * HELD_UP_M * is_held_up * person.heading
 
