@@ -227,3 +227,22 @@ def test_the_checker_finds_a_robot_that_walks_on(tmp_path, monkeypatch):
     with pytest.raises(InvariantViolationError, match='control'), hall(tmp_path) as team:
         take_on_its_way(team)
         team.run(5)
+
+
+@pytest.mark.parametrize(
+    ('operation', 'arguments', 'end'),
+    [('hold', {}, 'resume'), ('pause_robot', {'robot': 'r1'}, 'resume_robot')],
+)
+def test_an_answered_robot_that_may_not_move_no_longer_waits_for_help(
+    team, operation, arguments, end
+):
+    team.client.submit('ask', robot='r1')
+    team.run_until(team.client.help_requests)
+    team.client.perform(operation, **arguments)
+    team.run(12)
+    team.client.perform('help_retry', robot='r1')
+    team.run(3)
+    robot = team.client.status().robots['r1']
+    assert robot.wait.kind.value == 'pause' and not team.client.help_requests()
+    team.client.perform(end, **arguments)
+    team.run_until(team.client.help_requests, 5)

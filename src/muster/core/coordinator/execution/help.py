@@ -148,7 +148,7 @@ class Help:
         self,
         running: Running,
         report: RobotReport,
-        may_move: bool,
+        held: Wait | None,
         has_parcel: bool,
         now: float,
         is_over: bool = False,
@@ -157,6 +157,7 @@ class Help:
 
         Parameters
         ----------
+        held : why the body may not move. After an answer, that is all that the robot waits for.
         has_parcel : an earlier step of the mission has picked a parcel, and none has dropped it.
         is_over : the mission's last step was confirmed meanwhile.
 
@@ -168,7 +169,8 @@ class Help:
         request, failure = self.request, self._failure
         assert request is not None and failure is not None
         helper, answer = self._answer_to(request)
-        running.wait = Wait(WaitKind.HELP, helper, f'{self._me}: {request.reason}')
+        asking = Wait(WaitKind.HELP, helper, f'{self._me}: {request.reason}')
+        running.wait, may_move = held if answer else asking, held is None
         is_open = not (answer or running.stopping_because or is_over)
         if helper:
             self._unhelped_since = now
@@ -184,7 +186,7 @@ class Help:
             return self._close(replace(failure, outcome=Outcome.STOPPED, is_impossible=False))
         if is_over:
             return self._close(replace(failure, outcome=Outcome.SUCCEEDED, detail='confirmed'))
-        running.activity = running.wait.activity
+        running.activity = (running.wait or asking).activity
         if 0 < self._rules.timeout_s < now - self._unhelped_since:
             detail = f'{failure.detail}; nobody helped within {self._rules.timeout_s:g} s'
             return self._close(replace(failure, detail=detail))

@@ -210,9 +210,9 @@ class Performer:
         has_parcel = mission is not None and bool(self._unloading.kept(running, mission.step))
         if (away := state.displacement) is not None:
             state.help.note_away(away.place)
-        may_move = state.may_be_driven()
+        held = state.wait_to_move()
         is_over = mission is not None and mission.is_confirmed_at_end
-        result = state.help.tick(running, state.report, may_move, has_parcel, now, is_over)
+        result = state.help.tick(running, state.report, held, has_parcel, now, is_over)
         if isinstance(result, SkillEnded):
             self._end_step(running, result, now)
         elif result is not None and self._errands.mission is not None:

@@ -29,6 +29,8 @@ from muster.core.waits import Wait, WaitKind
 MOST_CHARACTERS = 120
 """Of the reason why a robot is unfit, as it is reported."""
 TO_ANY_SPOT = frozenset({Errand.SET_DOWN, Errand.MAKE_ROOM})
+STATED_THROUGHOUT = frozenset({WaitKind.SKILL, WaitKind.HELP})
+"""Such a wait is over as soon as it is no longer stated, also for a body that has yet to move."""
 QUIET_S = 30.0
 """[s] for which a skill may report no progress before it is named as the cause (I16)."""
 REPLAN_S = 3.0
@@ -268,7 +270,8 @@ class Waiting:
         if wait is not None and wait.kind is WaitKind.OBSTACLE:
             self._obstructed_at = now
         elif held_up_s > STALL_S and (wait is None or now - self._obstructed_at < REPLAN_S):
-            wait = next((x for x in (last, cause) if x and x.kind is not WaitKind.SKILL), None)
+            lasting = (x for x in (last, cause) if x and x.kind not in STATED_THROUGHOUT)
+            wait = next(lasting, None)
         if wait is not None or max(stalled_s, self._in_task.seconds(now)) < QUIET_S:
             return wait
         return Wait(WaitKind.SKILL, running.spec.kind)

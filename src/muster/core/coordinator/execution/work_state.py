@@ -36,7 +36,7 @@ from muster.core.ledger.help_requests import TAKEN_REASON
 from muster.core.ledger.task import Task
 from muster.core.progress.obstructions import refusal_for
 from muster.core.types import STOPPED, Instant, Outlook, Pause, RobotReport, TaskId
-from muster.core.waits import WaitKind
+from muster.core.waits import Wait, WaitKind
 
 LEAVES = 'it is about to leave'
 SENT_HOME = 'an operator has sent it home'
@@ -141,8 +141,14 @@ class WorkState:
 
     def may_be_driven(self) -> bool:
         """Nothing keeps its body from obeying a person."""
-        is_held = self.is_holding() or standstill(self.config, self.replica.ledger) is not None
-        return self.has_lease and not is_held
+        return self.wait_to_move() is None
+
+    def wait_to_move(self) -> Wait | None:
+        """Return what keeps its body from obeying a person."""
+        if self.is_holding():
+            return Wait(WaitKind.PAUSE)
+        without_lease = None if self.has_lease else Wait(WaitKind.LEADER)
+        return standstill(self.config, self.replica.ledger) or without_lease
 
     def reason_to_retire(self) -> str:
         """Why others are to do all that this robot has not begun; empty when it works."""
