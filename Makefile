@@ -51,7 +51,7 @@ gazebo: ready harmonic ## Install Gazebo Harmonic from conda-forge, and run the 
 harmonic: ## Only install Gazebo Harmonic, in build/gazebo or GAZEBO_HOME
 	@home="$${GAZEBO_HOME:-$$PWD/build/gazebo}"; \
 	"$$home/bin/python3" -I -c 'import gz.math7, gz.sim8' 2>/dev/null && exit; \
-	command -v micromamba >/dev/null || { echo 'micromamba is not on the PATH: see docs/reference/gazebo.md' >&2; exit 1; }; \
+	command -v micromamba >/dev/null || { echo 'micromamba is not on the PATH: see docs/reference/simulators.md#gazebo' >&2; exit 1; }; \
 	echo "Installing Gazebo Harmonic in $$home: 900 MB to download, 3 GB on disk."; \
 	if test -d "$$home/conda-meta"; then how=install; else how=create; fi; \
 	micromamba $$how -y -q -p "$$home" --override-channels -c conda-forge $(GAZEBO)

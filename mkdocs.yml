@@ -91,15 +91,13 @@ nav:
           - Launch files and processes: reference/processes.md
           - Parameters: reference/parameters.md
       - Sites:
-          - Roadmaps and map formats: reference/sites.md
+          - Maps, and changing them: reference/sites.md
           - Areas and zones: reference/rules.md
           - Doors and lifts: reference/doors-and-lifts.md
-          - Changing a site: reference/site-changes.md
       - Work:
           - Missions and schedules: reference/missions.md
           - Loads: reference/loads.md
-          - Stations: reference/stations.md
-          - Machines and other equipment: reference/equipment.md
+          - Stations and equipment: reference/stations.md
       - Robots:
           - Drivers, computers and DDS: reference/deploying.md
           - Real bodies: reference/bodies.md
@@ -131,8 +129,7 @@ nav:
           - Services: reference/services.md
           - Nav2 and Open-RMF: reference/integrations.md
       - Simulation:
-          - Simulators and scenarios: reference/simulators.md
-          - Gazebo: reference/gazebo.md
+          - Simulators and Gazebo: reference/simulators.md
           - Shipped skills, failures and scenarios: reference/simulation.md
           - Campaigns: reference/campaigns.md
       - Models:
@@ -152,11 +149,9 @@ nav:
       - Interrupted work: design/resuming.md
       - Robots and machines: design/machine-access.md
       - Allocation: design/allocation.md
-      - Expecting demand: design/demand.md
       - Shared resources: design/resources.md
       - Traffic: design/traffic.md
       - Progress: design/progress.md
   - Contribute:
       - contributing/index.md
-      - Simulated shifts: contributing/shifts.md
       - Mutants: reference/mutants.md

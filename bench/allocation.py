@@ -4,7 +4,7 @@
 """How good muster's allocation is and how fast, beside PyVRP, OR-Tools, exact assignment, and the
 auctions of the textbooks.
 
-Figures: docs/reference/benchmarks.md. How each is measured: `README.md` in this folder.
+Figures, and how each is measured: `README.md` in this folder.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 """How well muster's consensus performs, beside etcd, PySyncObj, and what the machine can do at
 best.
 
-Figures: docs/reference/benchmarks.md. How each is measured: `README.md` in this folder.
+Figures, and how each is measured: `README.md` in this folder.
 """
 
 from __future__ import annotations

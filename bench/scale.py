@@ -4,7 +4,7 @@
 """What grows with a team, and what does not: talk, the time to give out very much work, and the
 time until a crash is noticed.
 
-Figures: docs/reference/benchmarks.md. How each is measured: `README.md` in this folder.
+Figures, and how each is measured: `README.md` in this folder.
 """
 
 from __future__ import annotations

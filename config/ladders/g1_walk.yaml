@@ -1,7 +1,7 @@
 # Joint targets for a walking Unitree G1, 50 times a second. A policy; the same with fewer neurons, and with 8-bit
 # weights; another one that was trained apart, so that what breaks the first need not break it; a small one that
 # was distilled from the first, and answers where it is asked; and the same once more, with which the robot only
-# stands. How well robots walk by each is in docs/reference/benchmarks.md.
+# stands. How well robots walk by each is in bench/README.md.
 ladder: g1_walk
 period_s: 0.02
 deadline_s: 0.01

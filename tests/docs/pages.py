@@ -42,7 +42,7 @@ class Block:
 
 def all_pages() -> list[Path]:
     """Everything that is documentation, inside and outside docs/."""
-    readmes = (ROOT / folder / 'README.md' for folder in ('bench', 'sim'))
+    readmes = (ROOT / folder / 'README.md' for folder in ('bench', 'sim', 'tests'))
     return [*sorted(ROOT.glob('*.md')), *readmes, *sorted(DOCS.rglob('*.md'))]
 
 

@@ -25,7 +25,7 @@ def test_pages_load_nothing_from_elsewhere(site: Path) -> None:
 def test_a_page_that_is_gone_leads_to_its_successor(site: Path) -> None:
     left = (site / 'reference/allocation.html').read_text(encoding='utf-8')
     assert '<a href="files.html#allocation">' in left
-    assert '"#batches-and-backlogs": "../design/allocation.html#batches"' in left
+    assert '"#batches-and-backlogs": "../design/allocation.html#trades"' in left
 
 
 def test_styles_load_nothing_from_elsewhere(site: Path) -> None:

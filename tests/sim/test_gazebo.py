@@ -56,7 +56,7 @@ def test_what_the_bridge_carries_is_what_the_bodies_publish_and_take(folder: Pat
 @pytest.mark.parametrize('team', ['warehouse', 'platform', 'lobby'])
 def test_the_scene_is_valid_sdformat(team: str, tmp_path: Path) -> None:
     if (python := find_python(os.environ)) is None:
-        pytest.skip('Gazebo is not installed: see docs/reference/gazebo.md')
+        pytest.skip('Gazebo is not installed: see docs/reference/simulators.md#gazebo')
     result = CliRunner().invoke(cli, ['sim', 'gazebo', team, '-o', str(tmp_path)])
     assert result.exit_code == 0, result.output
     checked = subprocess.run(

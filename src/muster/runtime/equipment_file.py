@@ -4,7 +4,7 @@
 """Equipment files, which map stations to OPC UA nodes and to Open-RMF's workcells.
 
 Everything that can be checked without the equipment is checked here, and no field holds a secret.
-docs/reference/equipment.md describes the fields.
+docs/reference/files.md#equipment-files describes the fields.
 """
 
 from __future__ import annotations

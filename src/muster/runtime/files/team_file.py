@@ -397,7 +397,8 @@ class Coordination(Strict):
     """[tasks] Queued per robot besides the current one. Larger: better routes, more to reassign
     after a failure."""
     idle: Literal['stay', 'home', 'forecast'] = 'stay'
-    """[Where robots wait](docs/design/demand.md) without work: `stay`, `home` or `forecast`."""
+    """[Where robots wait](docs/design/allocation.md#idle-robots) without work: `stay`, `home` or
+    `forecast`."""
     work_wait_s: float = Field(default=RadioConfig.work_wait_s, ge=0, le=3600)
     """Silence for which a robot [keeps a task](docs/reference/radio.md#a-gap-suspends-work) that
     it has worked at on the spot. Larger: a robot that has lost power delays it more."""
@@ -648,7 +649,7 @@ class Team(Strict):
     load_kinds: dict[str, LoadKindEntry] = Field(default_factory=dict, max_length=100)
     """[Speed limits for loads](docs/reference/loads.md#speed-limits), by kind."""
     equipment: str = ''
-    """[Equipment file](docs/reference/equipment.md), relative to the team file."""
+    """[Equipment file](docs/reference/stations.md#opc-ua), relative to the team file."""
     costs: tuple[str, ...] = ()
     """Entry-point names of [custom costs](docs/reference/extending.md#custom-costs)."""
     ladders: tuple[str, ...] = ()

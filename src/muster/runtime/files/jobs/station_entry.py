@@ -22,7 +22,7 @@ class StationEntry(Strict):
     group: str = Field(default='', pattern='^([a-z][a-z0-9_]{0,30})?$')
     """A stop that names the group gets the free station with the shortest walk."""
     reported: bool = False
-    """[Equipment](docs/reference/equipment.md) or your program reports its state, which is
+    """[Equipment](docs/reference/stations.md) or your program reports its state, which is
     `unknown` until then."""
     count: int = Field(default=0, ge=0)
     """The loads on it when the team first starts, unless it is `reported`."""
