@@ -548,6 +548,8 @@ class EndTask(msgspec.Struct, frozen=True, tag='end'):
     result: TaskResult | None = None
     found_empty: str | msgspec.UnsetType = msgspec.UNSET
     """The station at which the robot has found no load."""
+    failure: str | msgspec.UnsetType = msgspec.UNSET
+    """Of a task that failed: see `Task.failure`."""
 
 
 class NoteCargo(msgspec.Struct, frozen=True, tag='cargo'):
@@ -643,6 +645,7 @@ class FailTask(msgspec.Struct, frozen=True, tag='fail'):
     attempt: int
     reason: str
     at: float
+    failure: str | msgspec.UnsetType = msgspec.UNSET
 
 
 class ReviewStations(msgspec.Struct, frozen=True, tag='review_stations'):

@@ -119,6 +119,8 @@ class Feature(enum.IntFlag):
     """`TaskSpec.load_kind`, and the command `SetHiddenLoads`."""
     CHOICES = enum.auto()
     """The command `ChooseStations`, and `Progress.asked`."""
+    FAILURES = enum.auto()
+    """`Task.failure`."""
 
 
 _ALL = sum(Feature)

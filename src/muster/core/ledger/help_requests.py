@@ -15,6 +15,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from muster.core import refusals
+from muster.core.failures import GIVEN_UP
 from muster.core.ledger.commands import AnswerHelp, NoteHelp
 from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
@@ -197,7 +198,8 @@ def _end_task(
     else:
         end, kind, outcome = TaskState.FAILED, 'task_failed', Outcome.TASK_FAILED
         detail = f'{person} gave up: {request.reason}'
-    state.move(task, end, detail=detail, ended_at=at, failures=task.failures + (not is_done))
+    failures, failure = (task.failures, task.failure) if is_done else (task.failures + 1, GIVEN_UP)
+    state.move(task, end, detail=detail, ended_at=at, failures=failures, failure=failure)
     data = {'outcome': outcome.name, 'by': person}
     return Change(kind, task.id, task.attempt, task.robot, detail, data)
 

@@ -189,7 +189,7 @@ def end_step(
     words = step_in_words(task.spec.steps, index) + (detail and f': {detail}')
     about = task.id, task.attempt, task.robot, words
     if status == StepStatus.FAILED and not step.optional:
-        state.move(task, TaskState.FAILED, detail=words, ended_at=at)
+        state.move(task, TaskState.FAILED, detail=words, failure='', ended_at=at)
         return [Change('task_failed', *about, {'outcome': Outcome.TASK_FAILED.name})]
     return [Change('step_ended', *about, {'step': index + 1, 'status': status})]
 

@@ -16,6 +16,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from muster.core import refusals
+from muster.core.failures import PREDECESSOR
 from muster.core.ledger.features import Feature
 from muster.core.ledger.heirs import UNDONE, end_late_steps, has_undoing_clean_up
 from muster.core.ledger.loads.history import newest_of
@@ -36,7 +37,7 @@ from muster.core.types import Revive, Step, StepStatus, TaskId, TaskSpec, TaskSt
 _OWN = (
     *('id', 'request_id', 'state', 'submitted_at', 'waits_since', 'awarded_at', 'ended_at'),
     *('robot', 'rank', 'backup', 'award_reason', 'award_cost', 'account', 'auction_account'),
-    *('failures', 'failed_on', 'setbacks', 'avoid', 'found_empty', 'done_too'),
+    *('failures', 'failure', 'failed_on', 'setbacks', 'avoid', 'found_empty', 'done_too'),
     *('group', 'revived_as', 'last_job', 'late_steps'),
 )
 """The fields of a task that say nothing about its work. A revival keeps all others."""
@@ -124,7 +125,7 @@ def _heirs(state: LedgerState) -> dict[TaskId, TaskId]:
 def _fail_now(state: LedgerState, task: Task, predecessor: Task, at: float) -> Change:
     """End a successor whose failure is still on its way, as the leader would."""
     reason = f'its predecessor {predecessor.id} is {predecessor.state.name}'
-    state.move(task, TaskState.FAILED, detail=reason, ended_at=at)
+    state.move(task, TaskState.FAILED, detail=reason, failure=PREDECESSOR, ended_at=at)
     return Change('task_failed', task.id, task.attempt, task.robot, reason)
 
 

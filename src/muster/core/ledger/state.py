@@ -800,6 +800,8 @@ class LedgerState:
             raise AssertionError(f'{task.id} cannot go from {task.state.name} to {state.name}')
         if 'detail' in fields and state is not TaskState.DONE:
             fields['detail'] = with_cargo(fields['detail'], fields.get('cargo', task.cargo))
+        if 'failure' in fields and not (fields['failure'] and self.all_have(Feature.FAILURES)):
+            fields['failure'] = msgspec.UNSET
         if task.is_interrupted and state.is_final:
             fields['is_interrupted'] = False
         moved = msgspec.structs.replace(task, state=state, **fields)

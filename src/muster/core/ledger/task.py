@@ -42,7 +42,6 @@ REPORTED_FAILURES = 3
 
 RESTORED = 'it was open in the backup from which the team was restored, and may have been done'
 """Stored snapshots mark such a task by this `detail`, so it must never be reworded."""
-"""The detail of such a task until an operator resumes it."""
 
 LIFE: dict[TaskState, frozenset[TaskState]] = {
     TaskState.PENDING: frozenset(
@@ -189,6 +188,8 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """What a failed or cancelled task has done at stations, for its revival."""
     late_steps: dict[int, TaskResult | None] | msgspec.UnsetType = msgspec.UNSET
     """Likewise, the commands that have ended after it: each with its result, or None if unsent."""
+    failure: str | msgspec.UnsetType = msgspec.UNSET
+    """Why it has failed, or its last failed attempt: a code of `muster.core.failures`."""
 
     @property
     def work_began_at(self) -> float:

@@ -14,6 +14,7 @@ from collections.abc import Container, Iterable
 
 import msgspec
 
+from muster.core.failures import WRONG_KIT
 from muster.core.ledger.commands import (
     Award,
     AwardTasks,
@@ -135,6 +136,8 @@ def end(state: LedgerState, command: EndTask) -> Applied:
         '' if command.outcome is Outcome.SUCCEEDED else command.detail or 'it did not say why'
     )
     failures = command.failures if command.outcome is Outcome.TASK_FAILED else 0
+    if failures and not task.failed_by and (command.failure or task.failure):
+        task = state.move(task, task.state, failure=command.failure)
     if failures and command.is_impossible:
         task = state.move(task, task.state, is_impossible=True)
     if command.result is not None or not (task.ended or task.spec.steps):
@@ -203,7 +206,9 @@ def fail(state: LedgerState, command: FailTask) -> Applied:
     task = state.tasks.get(command.task_id)
     if task is None or task.state is not TaskState.PENDING or task.attempt != command.attempt:
         return Applied()
-    state.move(task, TaskState.FAILED, detail=command.reason, ended_at=command.at)
+    state.move(
+        task, TaskState.FAILED, detail=command.reason, failure=command.failure, ended_at=command.at
+    )
     return Applied((_of(task, 'task_failed', command.reason),))
 
 
@@ -314,7 +319,7 @@ def _leave(
             return Applied((_of(task, 'task_troubled', trouble),))
         return Applied()
     if not task.trouble and (flaw := kit_flaw(state, task, len(task.spec.steps) - 1)):
-        state.move(task, TaskState.FAILED, detail=flaw, ended_at=at)
+        state.move(task, TaskState.FAILED, detail=flaw, failure=WRONG_KIT, ended_at=at)
         return Applied((_of(task, 'task_failed', flaw, outcome=Outcome.TASK_FAILED.name),))
     if not task.trouble:
         done = state.move(task, TaskState.DONE, detail=detail, ended_at=at)

@@ -108,6 +108,7 @@ class News(msgspec.Struct, frozen=True, array_like=True):
     """No robot could do it as it is described."""
     result: TaskResult | None = None
     found_empty: str = ''
+    failure: str = ''
 
 
 class Wish(msgspec.Struct, frozen=True, array_like=True):

@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 import msgspec
 
+from muster.core.failures import WORDS
 from muster.core.ledger import sheet
 from muster.core.ledger.history_records import Event
 from muster.core.ledger.sheet import Entry
@@ -106,7 +107,7 @@ class ShiftAccount(msgspec.Struct, frozen=True, kw_only=True):
     cancelled: int
     done_by_kind: dict[str, int]
     failures: dict[str, int]
-    """By cause, the most frequent first."""
+    """By cause, the most frequent first. A skill's own reasons count together, under the last."""
     start_waits_s: tuple[float, ...]
     """Until a task's last attempt: the median, the 95th percentile and the longest."""
     late_count: int
@@ -165,7 +166,7 @@ def account_of(
         failed=states[TaskState.FAILED],
         cancelled=states[TaskState.CANCELLED],
         done_by_kind=_counted(x.kind for x in ended if x.state is TaskState.DONE),
-        failures=_counted(x.failure for x in ended if x.failure),
+        failures=_failures(x for x in ended if x.state is TaskState.FAILED),
         start_waits_s=tuple(
             round(waits[math.ceil(q * len(waits)) - 1], 1) for q in (0.5, 0.95, 1) if waits
         ),
@@ -182,6 +183,19 @@ def account_of(
 
 def _counted(names: Iterable[str]) -> dict[str, int]:
     return dict(Counter(names).most_common())
+
+
+def _failures(failed: Iterable[Brief]) -> dict[str, int]:
+    """Count by cause, and by skill where the cause is only known in words."""
+    groups: defaultdict[tuple[str, str], list[Brief]] = defaultdict(list)
+    for one in sorted(failed, key=lambda task: (task.ended_at, task.id)):
+        is_known = one.failure in WORDS
+        groups[one.failure, '' if is_known else one.skill or one.kind].append(one)
+    return _counted(
+        WORDS.get(failure) or f'{skill}, last: {tasks[-1].reason}'
+        for (failure, skill), tasks in groups.items()
+        for _ in tasks
+    )
 
 
 def _filled(seconds: Seconds, span_s: float) -> list[tuple[Entry, float]]:
@@ -230,7 +244,7 @@ def _explained(task: Brief, recorded: Seconds, until: float) -> LateTask:
     parts += [(Entry(_BEFORE_START), max(queued_s, 0.0))]
     parts += [(Entry(sheet.UNKNOWN), max(end - began - recorded_s, 0.0))]
     time = _longest_first(parts)
-    why = task.failure or (time[0].label if time else 'its deadline had passed when it was due')
+    why = task.reason or (time[0].label if time else 'its deadline had passed when it was due')
     late_s = round(_late_s(task, until), 1)
     return LateTask(task.id, task.kind, task.state.name, task.deadline, late_s, why, time)
 

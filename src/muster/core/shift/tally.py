@@ -5,17 +5,12 @@
 
 from __future__ import annotations
 
-import re
-
 import msgspec
 
 from muster.core.ledger.history_records import Event
 from muster.core.ledger.sheet import Entry
 from muster.core.ledger.task import Task
-from muster.core.types import CARGO_MARK, TaskId, TaskState
-
-_PREFIX = re.compile(r'^(failed \d+ times, last on \S+: |step \d+[^:]*: )+')
-_WORD = re.compile(r'[\w-]+(?:\.\d+)?')
+from muster.core.types import TaskId, TaskState
 
 
 class _Asked(msgspec.Struct):
@@ -48,16 +43,20 @@ class Brief(msgspec.Struct, frozen=True, array_like=True, gc=False):
     """Of its last attempt."""
     ended_at: float
     deadline: float
-    failure: str
-    """Without names and numbers, so that equal causes add up."""
+    reason: str
+    """Why it has failed, in words."""
     is_of_team: bool
     """False for a squad's view, which begins only when the squad got the task."""
+    failure: str = ''
+    """`Task.failure`."""
+    skill: str = ''
+    """The skill or the command at which it has failed."""
 
     @classmethod
     def of(cls, task: Task | TaskTimes) -> Brief:
         """Only a whole `Task` says why it has failed."""
         spec, state = task.spec, task.state
-        return cls(
+        brief = cls(
             task.id,
             spec.kind,
             state,
@@ -66,8 +65,17 @@ class Brief(msgspec.Struct, frozen=True, array_like=True, gc=False):
             task.started_at or (task.ended_at if state is TaskState.DONE else 0.0),
             task.ended_at,
             spec.deadline_s,
-            _failure(task) if state is TaskState.FAILED and isinstance(task, Task) else '',
+            '',
             bool(task.request_id),
+        )
+        if state is not TaskState.FAILED or not isinstance(task, Task):
+            return brief
+        step = task.spec.steps[task.progress.step :][:1] if task.progress else ()
+        return msgspec.structs.replace(
+            brief,
+            reason=(task.failed_by and task.trouble) or task.detail or 'no reason was recorded',
+            failure=task.failure or '',
+            skill=(step[0].command or step[0].kind) if step else spec.kind,
         )
 
 
@@ -84,13 +92,3 @@ class Tally(msgspec.Struct, frozen=True):
     """Their number, and two checksums: archives with the same digest have the same tasks."""
     first_at: float | None = None
     """[s] team time of the archive's oldest sheet or ended task."""
-
-
-def _failure(task: Task) -> str:
-    names = {*task.crew, task.robot, *(stop.place for stop in task.spec.stops)}
-
-    def general(match: re.Match[str]) -> str:
-        return '…' if match[0] in names or re.search(r'\d', match[0]) else match[0]
-
-    reason = _PREFIX.sub('', task.detail.partition(f'; {CARGO_MARK}')[0])
-    return _WORD.sub(general, reason).removeprefix('…: ') or 'no reason was recorded'

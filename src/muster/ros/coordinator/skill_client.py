@@ -25,7 +25,6 @@ from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.types import MusterError, Outcome
 from muster.execution.results import ResultBox
 from muster.execution.skills import Trouble
-from muster.execution.values import HELP_CAUSES
 from muster.ros.base import names
 from muster.ros.base.action_client import ActionClient
 from muster.ros.base.conversions import spec_to_msg
@@ -183,17 +182,8 @@ class SkillClient:
 
     def _end(self, outcome: Outcome, detail: str, trouble: int = Trouble.NONE) -> None:
         assert self._task is not None
-        how = outcome, detail, trouble == Trouble.NOT_POSSIBLE, HELP_CAUSES.get(trouble, '')
-        self._ended, self._handle = (
-            SkillEnded(
-                self._task.task_id,
-                self._task.attempt,
-                *how,
-                found_nothing=trouble == Trouble.NOT_FOUND,
-                is_cut_short=trouble == Trouble.CUT_SHORT,
-            ),
-            None,
-        )
+        task, self._handle = self._task, None
+        self._ended = SkillEnded.of_skill(task.task_id, task.attempt, outcome, detail, trouble)
         self._enter(Phase.STORING, STOPPING_S if self._stop_reason else STORING_S)
         self._report_end(may_wait=True)
 

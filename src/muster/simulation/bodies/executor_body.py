@@ -18,6 +18,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+import msgspec
+
 from muster.core.coordinator.base.config import (
     AFTER_DRIVING,
     DRIVE,
@@ -49,8 +51,7 @@ from muster.execution.senses.battery import BatteryReading
 from muster.execution.senses.inputs import BATTERY, BODY_LIMITS, IS_FALLEN, LEVEL, ODOMETRY, Setup
 from muster.execution.senses.locator import Fix, Locator
 from muster.execution.senses.senses import Senses
-from muster.execution.skills import SkillFactory, SkillStep, Trouble, Twist2D
-from muster.execution.values import HELP_CAUSES
+from muster.execution.skills import SkillFactory, SkillStep, Twist2D
 from muster.runtime.brake import STOPPED
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import (
@@ -472,13 +473,12 @@ class ExecutorBody(SimulatedBody):
         self._vacate()
         self._setting.on_ended(work, last)
         self._report()
-        is_impossible = last.trouble is Trouble.NOT_POSSIBLE
-        how = last.outcome, last.detail, is_impossible, HELP_CAUSES.get(last.trouble, '')
         if files := self._authority.results.files:
             self.result_files += files.pop().contents.items()
         result = self._authority.results.take(work.task_id, work.attempt)
-        facts = last.trouble is Trouble.NOT_FOUND, last.trouble is Trouble.CUT_SHORT
-        self.tell(SkillEnded(work.task_id, work.attempt, *how, result, *facts))
+        how = last.outcome, last.detail, last.trouble
+        end = SkillEnded.of_skill(work.task_id, work.attempt, *how)
+        self.tell(msgspec.structs.replace(end, result=result))
 
     def _report(self) -> None:
         if self.executor is None:

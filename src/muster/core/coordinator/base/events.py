@@ -11,6 +11,7 @@ import msgspec
 
 from muster.core.allocation.search import Plan
 from muster.core.coordinator.base.sites import SitePrepared
+from muster.core.failures import HELP_CAUSES, Trouble, code_of
 from muster.core.floor.messages import FloorRequest
 from muster.core.services.learning.types.events import ModelTrained, RecordsRead
 from muster.core.services.rollout.types.orders import ModelsSensed
@@ -166,6 +167,25 @@ class SkillEnded(msgspec.Struct, frozen=True):
     """The load to pick up was not there."""
     is_cut_short: bool = False
     """The skill was interrupted in work that must not be repeated, so its outcome is unknown."""
+    failure: str = ''
+    """The code of the cause; see `muster.core.failures`."""
+
+    @classmethod
+    def of_skill(
+        cls, task_id: TaskId, attempt: int, outcome: Outcome, detail: str, trouble: int
+    ) -> SkillEnded:
+        """Return the end that a skill has stated, with all that follows from its `Trouble`."""
+        return cls(
+            task_id,
+            attempt,
+            outcome,
+            detail,
+            is_impossible=trouble == Trouble.NOT_POSSIBLE,
+            help_cause=HELP_CAUSES.get(trouble, ''),
+            found_nothing=trouble == Trouble.NOT_FOUND,
+            is_cut_short=trouble == Trouble.CUT_SHORT,
+            failure=code_of(trouble),
+        )
 
 
 class SearchEnded(msgspec.Struct, frozen=True):

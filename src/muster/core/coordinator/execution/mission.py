@@ -21,6 +21,7 @@ from muster.core.coordinator.execution.standing.standing_clear import StandingCl
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.planning.meeting_spots import step_for_body
 from muster.core.coordinator.planning.needed_tools import tools_for
+from muster.core.failures import LOAD_LOST, TIMED_OUT
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import NoteStep
 from muster.core.ledger.task import REPORTED_FAILURES
@@ -122,7 +123,8 @@ class MissionRun:
                 if step.optional:
                     return self._pass_failure(timeout_in_words(step), None)
                 detail = f'{self._words()}: {timeout_in_words(step)}'
-                return self._end(Outcome.TASK_FAILED, detail, is_impossible=True)
+                end = self._end(Outcome.TASK_FAILED, detail, is_impossible=True)
+                return replace(end, failure=TIMED_OUT)
         return None
 
     def _clearance(self) -> Progress | None:
@@ -320,7 +322,7 @@ class MissionRun:
         if not (self._has_timed_out and is_stopped):
             return event
         detail = f'not done within {self._current().timeout_s:g} s'
-        return replace(event, outcome=Outcome.TASK_FAILED, detail=detail)
+        return replace(event, outcome=Outcome.TASK_FAILED, detail=detail, failure=TIMED_OUT)
 
     def _pass_failure(self, detail: str, result: TaskResult | None) -> SkillEnded | None:
         step = self._steps[self._index]
@@ -359,7 +361,9 @@ class MissionRun:
         if self.lost_load and takes_from_hands(following) and not following.status:
             # The next attempt fetches it. Once the step is noted, the command may be issued.
             detail = f'{self._words()}: lost {self.lost_load} on the way'
-            return msgspec.structs.replace(self._end(Outcome.TASK_FAILED, detail), result=result)
+            return replace(
+                self._end(Outcome.TASK_FAILED, detail), result=result, failure=LOAD_LOST
+            )
         self._index += 1
         self.running.has_worked = False  # The ledger keeps the steps that are done.
         self._waits_since, self._action, self._failures, self._repeat = None, None, 0, 0

@@ -41,6 +41,7 @@ from muster.core.coordinator.leaderless.alone_prices import price_alone
 from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.peers.suspension import LAPSED
 from muster.core.coordinator.planning.file_check import file_digests, with_site
+from muster.core.failures import RAN_FLAT
 from muster.core.floor.messages import FailingTask
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
@@ -264,7 +265,7 @@ class Performer:
 
     def _end(self, running: Running, event: SkillEnded, now: float) -> None:
         self.state.running, self.state.help.is_being_taken = None, False
-        outcome, detail = event.outcome, event.detail
+        outcome, detail, failure = event.outcome, event.detail, event.failure
         if outcome is Outcome.STOPPED and running.stopping_because:
             detail = running.stopping_because
         self._errands.ended(running, outcome, detail, now)
@@ -272,6 +273,7 @@ class Performer:
             return
         if detail == RAN_LOW and self.state.charging.ran_low_again(event.task_id):
             outcome = Outcome.TASK_FAILED  # a task that outlasts every charge must not loop
+            failure = RAN_FLAT
         self.state.rest.ended(outcome, now)
         if outcome is Outcome.STOPPED and (running.is_suspended or not self.state.has_lease):
             self.state.suspension.count_restart(event.task_id)
@@ -289,6 +291,7 @@ class Performer:
                 is_impossible=event.is_impossible,
                 result=event.result,
                 found_empty=running.found_empty or msgspec.UNSET,
+                failure=failure or msgspec.UNSET,
             )
             self.state.claims.make(end)
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from muster.core.failures import OVERDUE, PREDECESSOR
 from muster.core.ledger.commands import FailTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task_index import UNDONE
@@ -30,12 +31,12 @@ def hopeless(ledger: Ledger, at: float) -> Iterator[FailTask]:
     """
     found = (*ledger.index.doomed(AT_ONCE), *ledger.index.overdue(at, AT_ONCE))
     for task in {one.id: one for one in found}.values():
-        reason = ''
+        reason = failure = ''
         if is_overdue(task.spec, at):
-            reason = 'its deadline passed while it waited for a robot'
+            reason, failure = 'its deadline passed while it waited for a robot', OVERDUE
         for predecessor in task.spec.predecessors:
             state = ledger.tasks[predecessor].state
             if state in UNDONE:
-                reason = f'its predecessor {predecessor} is {state.name}'
-        if reason:
-            yield FailTask(task.id, task.attempt, reason, at)
+                reason, failure = f'its predecessor {predecessor} is {state.name}', PREDECESSOR
+        if failure:
+            yield FailTask(task.id, task.attempt, reason, at, failure)

@@ -479,4 +479,5 @@ def _ended(task: Task) -> News:
         task.is_impossible,
         task.result,
         task.found_empty or '',
+        task.failure or '',
     )

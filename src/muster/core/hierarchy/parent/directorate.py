@@ -512,6 +512,7 @@ class Directorate(LeaderTerm):
                 news.is_impossible,
                 news.result,
                 news.found_empty or msgspec.UNSET,
+                news.failure or msgspec.UNSET,
             )
             if news.outcome is not Outcome.SUCCEEDED:
                 self._dealer.returned(news.task_id, unit, now)

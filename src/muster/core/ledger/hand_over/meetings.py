@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from muster.core.failures import OTHER_PART
 from muster.core.ledger import task_index
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.parts import (
@@ -211,7 +212,10 @@ def _end_all(state: LedgerState, parts: Parts, cause: Task) -> Iterator[Change]:
     is_on_board = carry.is_loaded and carry.state is not TaskState.DONE
     for task in parts:
         if not task.state.is_final:
-            task = state.move(task, cause.state, detail=reason, ended_at=cause.ended_at)
+            failure = OTHER_PART if cause.state is TaskState.FAILED else task.failure
+            task = state.move(
+                task, cause.state, detail=reason, failure=failure, ended_at=cause.ended_at
+            )
             yield Change(_UNDONE[cause.state], task.id, task.attempt, task.robot, reason)
     order = state.tasks[unload.id]
     order = state.move(order, order.state, cargo=cargo, detail=order.detail)

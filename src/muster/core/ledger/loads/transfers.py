@@ -16,6 +16,7 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from muster.core.conditions import result_key
+from muster.core.failures import LOAD_LOST
 from muster.core.ledger.loads.hand_overs import hand_over_change
 from muster.core.ledger.loads.history import with_entry
 from muster.core.ledger.loads.table import Location
@@ -68,7 +69,9 @@ def follow_transfers(state: LedgerState, task: Task, job: JobRecord) -> list[Cha
         row = state.loads.rows.get(name)
         if row is None or row.location != Location.ROBOT or not row.holder:
             detail = f'{name} is no longer on a known robot; submit the delivery again'
-            state.move(task, TaskState.FAILED, detail=detail, ended_at=state.last_stamp)
+            state.move(
+                task, TaskState.FAILED, detail=detail, failure=LOAD_LOST, ended_at=state.last_stamp
+            )
             data = {'outcome': Outcome.TASK_FAILED.name}
             return [
                 *changes,
