@@ -355,3 +355,58 @@ def test_the_facts_of_an_alert_reach_a_client_in_fields_that_release_0_7_ignores
     found = alert_of(msgspec.json.decode(sent, type=OpenAlert), Controls())
     assert (found.condition, found.wait) == ('waiting', facts.wait)
     assert 'facts' not in json.loads(sent)['cause']
+
+
+def asking(cause):
+    fields = {'id': 'h', 'task_id': 'task_0003', 'attempt': 1, 'number': 1, 'reason': 'why'}
+    return Controls(help=(HelpRequest(robot='r1', cause=cause, asked_at=3.0, **fields),))
+
+
+def test_a_fall_and_its_request_for_help_are_one_incident_until_the_end():
+    (lying,) = incidents([], known(team(r1='fallen'), controls=asking('fallen')))
+    state = known(team(), controls=asking('fallen'))
+    stuck = [alert('robot_stuck', 'r1', condition='waiting', wait=Wait(WaitKind.HELP))]
+    (risen,), (waiting,) = incidents([], state), incidents(stuck, state)
+    state.hear_controls(Controls(), (1, 1))
+    (answered,) = incidents(stuck, state)
+    assert {one.id for one in (lying, risen, waiting, answered)} == {'fallen:r1'}
+    assert [
+        (x.priority, x.remedies[0].operation, x.is_stale) for x in (lying, risen, answered)
+    ] == [
+        ('critical', 'get_up', False),
+        ('high', 'help_take', False),
+        ('high', 'help_take', True),
+    ]
+    assert (waiting.since, incidents([], state)) == (3.0, ())
+
+
+def test_a_fault_that_has_ended_is_no_new_incident_while_the_leader_catches_up():
+    state, down = known(team()), alert('robot_down', 'r1', condition='unfit')
+    state.hear_team(team(), 9.0)
+    for kind in ('alert_raised', 'alert_cleared'):
+        data = {'code': 'sensor_failed', 'level': 1}
+        state._alerts.hear(Record(at=9.0, steady=0.0, kind=kind, robot='r1', data=data))
+    (found,) = incidents([down], state)
+    assert (found.id, found.is_stale) == ('sensor_failed:r1', True)
+    (later,) = incidents([msgspec.structs.replace(down, since=20.0)], state)
+    assert later.id == 'unfit:r1'
+
+
+@pytest.mark.parametrize('lost', [(), ('r1',)])
+def test_silence_is_stale_once_the_robot_is_heard_again(lost):
+    (found,) = incidents([alert('floor_blocked', 'r1', condition='silent')], known(team(lost)))
+    assert (found.cause, found.is_stale) == ('silent', not lost)
+
+
+@pytest.mark.parametrize(('apart_m', 'count'), [(2.0, 1), (9.0, 2)])
+def test_robots_that_wait_for_a_person_at_one_place_are_one_incident(apart_m, count):
+    poses = {'r1': Pose2D(0.0, 0.0), 'r2': Pose2D(apart_m, 0.0)}
+    views = {x: msgspec.structs.replace(robot(x), pose=at) for x, at in poses.items()}
+    waits = {'condition': 'waiting', 'wait': Wait(WaitKind.PERSON)}
+    alerts = [alert('robot_stuck', name, **waits) for name in views]
+    assert len(incidents(alerts, known(team(), views))) == count
+
+
+def test_a_jump_of_the_pose_under_a_stop_is_one_incident():
+    (found,) = incidents([alert('drifted', 'r1'), alert('pose_doubted', 'r1')], known(team()))
+    assert found.cause == 'pose_doubted'

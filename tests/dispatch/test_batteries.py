@@ -5,9 +5,11 @@
 
 import math
 import re
+from types import SimpleNamespace
 
 import pytest
 
+from muster.core.allocation.config import MotionProfile
 from muster.core.coordinator.execution.energy.battery_alert import BatteryAlert
 from muster.core.types import ConfigurationError, Outcome
 from muster.execution.skills import SkillStep
@@ -189,3 +191,15 @@ def test_a_robot_doubts_a_swapped_battery_as_a_real_one_does(tmp_path):
         for seconds, charge in (8, 0.6), (5, 0.9):
             team.run(seconds)
             assert team.client.status().robots['r1'].battery == pytest.approx(charge, abs=0.02)
+
+
+def test_below_the_reserve_the_alert_outlasts_its_cause_until_the_charge_rises():
+    told = []
+    alert = BatteryAlert(MotionProfile(battery_reserve=0.1), SimpleNamespace(warn=told.append))
+    for now, (battery, cause) in enumerate([(0.09, 'paused'), (0.09, ''), (0.09, 'paused')]):
+        alert.read(battery, now)
+        alert.update(battery, cause, has_dock=True)
+    assert told and all(one.is_active for one in told)
+    alert.read(0.1, 3.0)
+    alert.update(0.1, '', has_dock=True)
+    assert not told[-1].is_active

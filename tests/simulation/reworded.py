@@ -70,7 +70,11 @@ def without_phrases(arguments):
 
 def decisions(path):
     from muster.client.incidents import incidents_of
+    from muster.core.shift.account import account_of
+    from muster.core.shift.tally import Brief
     from muster.dashboard.banners import banners_of
+    from muster.dashboard.fallbacks import fallbacks_in
+    from muster.dashboard.web.event_list import EventList
     from muster.scenarios.shifts.run import ShiftRun
     from muster.scenarios.shifts.shift_file import read_shift
 
@@ -93,9 +97,16 @@ def decisions(path):
         heard.append(record)
         note(record.kind, record.robot, record.task_id, record.attempt, record.data.get('code'))
 
+    events = EventList()
     state.hear_records(hear)
+    state.hear_records(events.add)
     look()
     result = run.run()
+    tasks = [Brief.of(one) for one in run.team.ledger.tasks.values()]
+    note([(one.id, one.failure) for one in tasks])
+    note([*account_of((0.0, state.now), tasks, {}, {}).failures.values()])
+    note([(row['kind'], row.get('part_of')) for row in events.shown().values()])
+    note([(one.kind, one.is_defect, one.robots) for one in fallbacks_in(heard)])
     texts = sorted({one.detail for one in heard})
     return {'decisions': found, 'violation': result.violation, 'texts': texts}
 

@@ -24,26 +24,30 @@ from muster.core.alerts import (
     NO_LEADER,
     OF_THE_LEADER,
     TEAM,
+    Cause,
     Episode,
     alert_id,
+    cause_of_request,
 )
 from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
 from muster.core.catalogue.incidents import (
     ALTERNATIVES,
     AT_ONCE,
+    BREAKS_BODY,
     INHIBITIONS,
     KINDS,
     PARTLY_STOPPED,
     PRIORITIES,
     SILENT_AFTER_FALL,
     STANDS,
+    UP_AFTER_FALL,
     IncidentKind,
     Priority,
 )
 from muster.core.progress.alerts import BARRIER_KINDS
 from muster.core.remedies import Remedy, remedy_for
 from muster.core.stops.requests import FOR_ALL
-from muster.core.types import FALLEN, WITNESS, Pose2D, RobotId, separation
+from muster.core.types import FALLEN, WITNESS, HelpRequest, Pose2D, RobotId, separation
 from muster.core.waits import LANE_MARK, Wait, WaitKind
 from muster.runtime.brake import STOPPED
 from muster.runtime.site_listing import PlaceRecord
@@ -59,6 +63,8 @@ _STATED = {
     'has_left': 'left_team',
 }
 """The cause of an incident, by the condition that an alert ascribes to a robot."""
+_NOT_REPORTED = ('robot_stuck', 'left_team')
+"""No report of a robot or its leader contradicts these."""
 _OPERATIONS = {
     FALLEN: 'get_up',
     'stopped': 'release_estop',
@@ -116,6 +122,8 @@ class _Sign:
     known_from: Alert | None = None
     held: frozenset[RobotId] = frozenset()
     """The robots that a stop of all holds, unless that is all of them."""
+    request: Cause | None = None
+    """The request for help that alone makes this state."""
 
 
 class Incidents(msgspec.Struct, frozen=True):
@@ -201,15 +209,21 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
             found['stopped' if reason == STOPPED else 'unfit', name] = reason
     found |= {('stopped', one.name): '' for one in controls.vehicles if one.is_stopped}
     found |= {('paused', name): '' for name in controls.paused}
-    found |= {(NEEDS_HELP, one.robot): one.reason for one in controls.help}
-    ending = set(_stated(alerts)) - found.keys()
+    stated = set(_stated(alerts))
+    answered = (x for x in state.last_requests.values() if (NEEDS_HELP, x.robot) in stated)
+    ended, asked = (_requests(some, found.keys()) for some in (answered, controls.help))
+    requests = ended | asked
+    found |= {key: one.text for key, one in asked.items()}
+    ending = (stated | ended.keys()) - found.keys()
     yield from _stop_of_all(found.keys(), ending, reasons.keys(), state)
+    ending |= set(_outlasted_faults(alerts, ending, state))
     found |= dict.fromkeys(ending, '')
     vehicles = {one.name for one in controls.vehicles}
     for (cause, name), detail in sorted(found.items()):
-        is_ending = (cause, name) in ending and cause in _OPERATIONS and name in reasons
+        is_ending = (cause, name) in ending and cause not in _NOT_REPORTED and name in reasons
         kind = 'vehicle' if name in vehicles else 'robot'
-        yield _Sign(cause, name, kind, detail=detail, is_ending=is_ending)
+        request = requests.get((cause, name))
+        yield _Sign(cause, name, kind, detail=detail, is_ending=is_ending, request=request)
     of_team = {
         'evacuating': controls.is_evacuating,
         'team_paused': bool(state.team and state.team.pause),
@@ -218,6 +232,26 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     for cause, holds in of_team.items():
         if holds or _OPERATIONS[cause] in operations:
             yield _Sign(cause, TEAM.name, TEAM.kind, is_ending=not holds)
+
+
+def _requests(
+    requests: Iterable[HelpRequest], states: Collection[tuple[str, RobotId]]
+) -> dict[tuple[str, RobotId], Cause]:
+    """Return requests for help by the state that each makes. One about a fall goes on as that
+    fall, unless its robot still lies or has other trouble that hides whether it does."""
+    hidden = {robot for state, robot in states if state in (FALLEN, 'silent', 'unfit')}
+    causes = {one.robot: cause_of_request(one) for one in requests}
+    return {(NEEDS_HELP if x in hidden else one.code, x): one for x, one in causes.items()}
+
+
+def _outlasted_faults(
+    alerts: Iterable[Alert], ending: Collection[tuple[str, RobotId]], state: TeamState
+) -> Iterator[tuple[str, RobotId]]:
+    """Yield the faults that have ended while the leader still calls their robots unfit. A robot
+    ends its own alert first, and what is left of the incident is no new one."""
+    for one in (x for x in alerts if x.condition == 'unfit' and ('unfit', x.subject) in ending):
+        ends = state.alert_ends.get(one.subject, {})
+        yield from ((x, one.subject) for x in BREAKS_BODY if ends.get(x, -math.inf) > one.since)
 
 
 def _stop_of_all(
@@ -305,6 +339,11 @@ def _equal(label: str, source: _Sign, target: _Sign, state: TeamState) -> bool:
         case 'place' if own and source.alert and (not wait or wait.kind is WaitKind.OBSTACLE):
             at = source.alert.where
             return at is not None and separation(at, own.pose) < SAME_PLACE_M
+        case 'person' if own and wait and wait.kind is WaitKind.PERSON:
+            other, awaited = state.robots.get(source.subject), _wait_of(source, state)
+            if other is None or other is own or awaited is None or awaited.kind is not wait.kind:
+                return False
+            return separation(other.pose, own.pose) < SAME_PLACE_M
         case 'wait' if wait is not None and source.alert is not None:
             return wait.kind is WaitKind.ROBOT and wait == source.alert.wait
         case 'held':
@@ -327,6 +366,12 @@ def _kind_of(cause: str) -> IncidentKind:
     return KINDS.get(cause) or IncidentKind('{name}: ' + re.sub(r'[\W_]+', ' ', cause))
 
 
+def _kind_of_sign(sign: _Sign) -> IncidentKind:
+    if sign.held:
+        return PARTLY_STOPPED
+    return UP_AFTER_FALL if sign.request and sign.cause == FALLEN else _kind_of(sign.cause)
+
+
 def _subject_of(sign: _Sign) -> str:
     return TEAM.name if _kind_of(sign.cause).is_shared else sign.subject
 
@@ -335,9 +380,9 @@ def _incident(
     key: str, group: Sequence[_Sign], state: TeamState, places: Sequence[PlaceRecord]
 ) -> Incident:
     root, subject = group[0], _subject_of(group[0])
-    kind = PARTLY_STOPPED if root.held else _kind_of(root.cause)
+    kind = _kind_of_sign(root)
     alerts = tuple(one.alert for one in group if one.alert)
-    ranks = [kind.priority, *(_kind_of(x.cause).priority for x in group if x.cause in AT_ONCE)]
+    ranks = [kind.priority, *(_kind_of_sign(x).priority for x in group if x.cause in AT_ONCE)]
     if not kind.is_meant:
         ranks += ('critical' if x.level > 1 else _kind_of(x.code).priority for x in alerts)
     own = [root.alert] if root.alert else [x for x in alerts if _tells_of(x, root, subject)]
@@ -350,6 +395,8 @@ def _incident(
     if returns:
         step, remedies = _after_return(step, remedies, returns, state)
     starts = [*(one.since for one in alerts), *(one.since for one in episodes)]
+    if root.request and root.request.facts and root.request.facts.wait:
+        starts.append(root.request.facts.wait.since)
     where = None if kind.is_shared else _where(group, state, places)
     name = 'an obstacle' if root.subject_kind == 'obstacle' else subject
     if held := sorted(root.held):
@@ -391,6 +438,8 @@ def _tells_of(alert: Alert, state: _Sign, subject: str) -> bool:
 
 def _next_step(root: _Sign, own: Sequence[Alert]) -> tuple[str, tuple[Remedy, ...]]:
     remedies = next((one.remedies for one in own if one.remedies), ())
+    if root.request is not None:
+        return _kind_of_sign(root).step, root.request.remedies
     if root.cause in _OPERATIONS:
         remedies = (remedy_for(_OPERATIONS[root.cause], root.subject),)
     return _kind_of(root.cause).step or _advice(own), remedies

@@ -29,12 +29,13 @@ from muster.core.types import (
     STOPPED,
     ClosureEnd,
     GroupId,
+    HelpRequest,
     RobotId,
     SavedJob,
     ScheduleStatus,
     TaskId,
 )
-from muster.invariants.record import Record
+from muster.invariants.record import ALERT_CLEARED, Record
 
 Position: TypeAlias = tuple[int, int]
 """A term, and an index in the ledger."""
@@ -83,6 +84,10 @@ class TeamState:
         self._alerts = ActiveAlerts(self._tell, self._is_running)
         self.alerts = self._alerts.active
         """That robots have raised and not ended, by robot and code."""
+        self.alert_ends: dict[RobotId, dict[str, float]] = {}
+        """[s] team time at which each robot last ended an alert, by code."""
+        self.last_requests: dict[RobotId, HelpRequest] = {}
+        """Each robot's newest request for help, also if it has been answered."""
         self._boards: dict[GroupId, TeamView] = {}
         """The team's own is under ''."""
         self._task_lists: dict[GroupId, Mapping[TaskId, Task]] = {}
@@ -119,12 +124,11 @@ class TeamState:
     @property
     def ledger(self) -> Freshness:
         """Of `controls`, which a leader sends only when they change."""
-        return self._of_leader(self.controls_version)
-
-    @property
-    def task_list(self) -> Freshness:
-        """Of `tasks`."""
-        return self._of_leader((self._tasks_term, self.team.commit_index if self.team else 0))
+        if self.team is None:
+            return UNKNOWN
+        version = self.controls_version
+        is_sure = self.is_led and version[0] >= self.team.term
+        return _aged(self.silence, is_sure, self.team.leader, max(version, (0, 0)))
 
     def report(self, robot: RobotId) -> Freshness:
         """Of a robot's own report in `robots`."""
@@ -252,6 +256,7 @@ class TeamState:
         """Take what operators have set in the ledger."""
         if version >= self.controls_version:
             self.controls, self.controls_version = controls, version
+            self.last_requests.update((one.robot, one) for one in controls.help)
 
     def hear_schedules(
         self, schedules: tuple[ScheduleStatus, ...], jobs: tuple[SavedJob, ...], version: Position
@@ -326,12 +331,6 @@ class TeamState:
     def _onset(self, like: Record) -> Record:
         return self.onsets.get((like.kind, like.subject), like)
 
-    def _of_leader(self, version: Position) -> Freshness:
-        if self.team is None:
-            return UNKNOWN
-        is_sure = self.is_led and version[0] >= self.team.term
-        return _aged(self.silence, is_sure, self.team.leader, max(version, (0, 0)))
-
     def _sort_out_members(self, team: TeamView) -> None:
         self._members.update(row.robot for row in team.robots)
         for robot in self.robots.keys() - self._members:
@@ -348,6 +347,8 @@ class TeamState:
         return OpenAlert(code, cause, robot, record.data['level'], record.at, record.at)
 
     def _tell(self, record: Record) -> None:
+        if record.kind == ALERT_CLEARED:
+            self.alert_ends.setdefault(record.robot, {})[record.data['code']] = self.now
         for listener in self._listeners:
             listener(record)
 

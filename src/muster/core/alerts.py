@@ -18,9 +18,9 @@ from collections.abc import Collection, Iterable
 import msgspec
 
 from muster.core.catalogue.alerts import TEAM_ALERTS
-from muster.core.remedies import Remedy
-from muster.core.types import Pose2D, RobotId
-from muster.core.waits import Wait
+from muster.core.remedies import Remedy, remedy_for
+from muster.core.types import FALLEN, TAKEN_OVER, HelpRequest, Pose2D, RobotId
+from muster.core.waits import Wait, WaitKind
 
 OF_THE_LEADER = frozenset(TEAM_ALERTS)
 """The codes that the team's leader raises, and hands on to the next leader."""
@@ -116,6 +116,23 @@ def cause_of(
 ) -> Cause:
     """Return a cause whose sentence is written from what is wrong and what to do."""
     return Cause(subject, f'{what}; {advice}', remedies, where, facts, involved, advice, code)
+
+
+def cause_of_request(request: HelpRequest) -> Cause:
+    """Return a request for help as trouble. One that a fall has caused is part of that fall."""
+    robot, is_taken = request.robot, request.cause == TAKEN_OVER
+    what = 'waits to be given back' if is_taken else 'asks for help'
+    return cause_of(
+        Subject('robot', robot),
+        f'{robot} {what}: {request.reason}',
+        'see `muster assist list`',
+        remedy_for('help_take', robot),
+        code=FALLEN if request.cause == FALLEN else NEEDS_HELP,
+        facts=Facts(
+            Condition.WAITING, Wait(WaitKind.HELP, request.helper, since=request.asked_at)
+        ),
+        involved=(request.task_id,) * bool(request.task_id),
+    )
 
 
 _MORE = Cause(TEAM, f'more than {MOST_SUBJECTS} have this alert; the rest appear as those end')

@@ -65,7 +65,7 @@ RAN_FLAT, GIVEN_UP, LOAD_LOST = 'ran_flat', 'given_up', 'load_lost'
 WRONG_KIT, OTHER_PART = 'wrong_kit', 'other_part'
 _CODES: dict[int, str] = {one: one.name.lower() for one in Trouble if one > Trouble.OTHER}
 WORDS = {
-    **{code: Trouble(number).what for number, code in _CODES.items()},
+    **{_CODES[one]: one.what for one in Trouble if one in _CODES},
     OVERDUE: 'The deadline passed while the task waited for a robot',
     PREDECESSOR: 'A predecessor failed or was cancelled',
     TIMED_OUT: 'A step was not done within its timeout',

@@ -174,11 +174,11 @@ def _fall(state: TeamState, places: Sequence[PlaceRecord]) -> Iterator[Banner]:
     falls = {
         name: one.at
         for (kind, name), one in state.onsets.items()
-        if kind == 'robot_unfit' and _tells_of_fall(one.detail)
+        if kind == 'robot_unfit' and one.detail == FALLEN
     }
     # A stopped robot reports the stop, and not its fall.
     known = falls if recorded is None else recorded
-    told = {x for x, why in reasons.items() if _tells_of_fall(why) or (why and x in known)}
+    told = {x for x, why in reasons.items() if why == FALLEN or (why and x in known)}
     if recorded is not None and state.ledger.is_current:
         fallen = sorted({*filter(state.hears, told), *recorded})
     else:
@@ -198,10 +198,6 @@ def _fall(state: TeamState, places: Sequence[PlaceRecord]) -> Iterator[Banner]:
         robots=tuple(fallen),
         as_of=None if all(map(state.hears, fallen)) else _as_of(state),
     )
-
-
-def _tells_of_fall(unfit_reason: str) -> bool:
-    return unfit_reason in (FALLEN, f'it has {FALLEN}')
 
 
 def _evacuation(state: TeamState) -> Iterator[Banner]:

@@ -88,10 +88,10 @@ def defects(fallbacks: Iterable[Fallback]) -> list[str]:
     return [str(one) for one in fallbacks if one.is_defect]
 
 
-def of_attempt(trouble: int, detail: str) -> Fallback | None:
+def of_attempt(skill: str, trouble: int, detail: str) -> Fallback | None:
     """The fallback that the end of an attempt shows. A retry may still finish the task."""
     if trouble == Trouble.SKILL_BROKE:
-        return Fallback(SKILL, detail.removeprefix('skill ').partition(' ')[0], detail, True)
+        return Fallback(SKILL, skill or detail, detail, True)
     if trouble == Trouble.NO_POLICY:
         return Fallback(POLICY, detail, detail)
     return None
@@ -105,7 +105,7 @@ def _of_event(event: Report | Record) -> Fallback | None:
         case 'allocator_failed':
             return Fallback(ALLOCATOR, data.get('allocator', ''), detail, True)
         case 'execution_ended':
-            return of_attempt(data.get('trouble', 0), detail)
+            return of_attempt(data.get('skill', ''), data.get('trouble', 0), detail)
         case 'model_changed' if event.severity > Severity.INFO:
             at_load = data.get('at_load')
             name = f'{data.get("ladder")}/{data.get("before")}/{at_load or data.get("after")}'
@@ -114,7 +114,7 @@ def _of_event(event: Report | Record) -> Fallback | None:
             name = f'{data.get("ladder")}/{data.get("version")}'
             return Fallback(MODEL, name, f'rolled back {detail}')
         case 'training_failed':
-            return Fallback(LEARNER, detail.partition(' ')[0], f'the training of {detail}')
+            return Fallback(LEARNER, data.get('model', detail), f'the training of {detail}')
         case 'update_dropped':
             return Fallback(LEARNER, f'update of {event.subject}', detail)
     if event.kind == ALERT_RAISED and data.get('code') in MODEL_ALERTS:

@@ -218,6 +218,7 @@ class BodyController:
             data={
                 'outcome': last.outcome.name,
                 'trouble': int(last.trouble),
+                'skill': attempt.spec.kind,
                 'last_command_s': round(self._commanded_at, 3),
             },
         )

@@ -254,3 +254,18 @@ def test_an_alert_lists_eight_causes_and_counts_the_rest():
     warning = Warn.about('task_keeps_failing', about_failures(watch.monitor.failing()))
     assert [x.arguments['task_id'] for x in warning.remedies] == list('abcdefgh')
     assert warning.text.count('r_') == 8 and ' 3 ' in warning.text
+
+
+@pytest.mark.parametrize('was_silent', [True, False], ids=['silent', 'stopped'])
+def test_a_robot_that_is_back_is_not_called_parked_before_it_can_make_room(was_silent):
+    watch = Watch()
+    watch.report('gone', 4, stall=Stall(30, Immobility.STOPPED))
+    if was_silent:
+        watch.silence('gone')
+    watch.walks(0, 8, stall=Stall(60), obstructions=('gone',))
+    watch.alerts(30)
+    assert watch.alerts()['gone'] == 'floor_blocked'
+    watch.report('gone', 4, stall=Stall(30, Immobility.PARKED))
+    assert 'gone' not in watch.alerts()
+    assert watch.barred_by() == 'gone'
+    assert watch.alerts(10)['gone'] == 'floor_blocked'

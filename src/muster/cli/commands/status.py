@@ -108,7 +108,9 @@ def _control_lines(controls: Controls) -> list[Text]:
     """What operators have set beyond a pause, and who waits for one of them."""
     from rich.text import Text
 
-    lines = [f'{one.robot} asks for help: see `muster assist list`' for one in controls.help]
+    from muster.core.alerts import cause_of_request
+
+    lines = [cause_of_request(one).text for one in controls.help]
     if controls.paused:
         lines.append(f'paused by an operator: {", ".join(controls.paused)}')
     if controls.is_shut_down:

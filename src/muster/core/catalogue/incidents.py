@@ -33,11 +33,21 @@ class Inhibition(NamedTuple):
     sources: tuple[str, ...]
     targets: tuple[str, ...]
     equal: Literal[
-        'subject', 'raiser', 'involved', 'remedy', 'awaited', 'place', 'wait', 'held', 'any'
+        'subject',
+        'raiser',
+        'involved',
+        'remedy',
+        'awaited',
+        'place',
+        'person',
+        'wait',
+        'held',
+        'any',
     ] = 'subject'
     """The source's subject is the target's subject, has raised it, is involved in it, is named by
-    its remedy, or is what its robot waits for. Or both are at one place, or are tasks that the
-    robots refuse for the same reasons. Or a stop of all holds the target, or any will do."""
+    its remedy, or is what its robot waits for. Or both are at one place, wait there for a person,
+    or are tasks that the robots refuse for the same reasons. Or a stop of all holds the target, or
+    any will do."""
 
 
 class Alternative(NamedTuple):
@@ -79,6 +89,8 @@ PARTLY_STOPPED = STATES['team_stopped']._replace(
     title='A stop of all holds {name}', is_meant=False
 )
 """The same incident while some robots are released by name, have a fault or are not heard."""
+UP_AFTER_FALL = STATES['needs_help']._replace(title='{name} is up after a fall, and asks for help')
+"""The same incident as the fall, until a person has answered the request that it has caused."""
 SILENT_AFTER_FALL = 'Check that nobody is hurt or near it. Then restart it, or carry it away'
 """The step for a fallen robot that would not hear a request to get up."""
 AT_ONCE = ('fallen', 'team_stopped')
@@ -164,7 +176,7 @@ KINDS = {
 STANDS = ('robot_down', 'robot_stuck', 'floor_blocked', 'tasks_blocked', 'evacuation_incomplete')
 """These say that something stands, whatever the cause."""
 _LACKS_TEAM = ('no_leader', 'not_admitted', 'site_outdated', 'broker_disconnected')
-_BREAKS_BODY = (
+BREAKS_BODY = (
     'storage_failed',
     'ledger_unreadable',
     'name_taken',
@@ -205,25 +217,26 @@ INHIBITIONS = (
     Inhibition(('stopped',), (*STANDS, 'vehicle_unfit')),
     Inhibition(('stopped',), ('stray_load',), 'remedy'),
     Inhibition(('paused',), STANDS),
-    Inhibition(('pose_doubted',), ('off_roadmap',)),
+    Inhibition(('pose_doubted',), ('off_roadmap', 'drifted')),
     Inhibition(('input_incompatible', 'driver_fault'), ('sensor_failed', 'member_unheard')),
-    Inhibition(_BREAKS_BODY, (*STANDS, 'unfit', 'needs_help')),
+    Inhibition(BREAKS_BODY, (*STANDS, 'unfit', 'needs_help')),
     Inhibition((*_HOLDS_BODY, 'unfit', 'needs_help'), STANDS),
     Inhibition(('evacuating',), ('team_paused',), 'any'),
     Inhibition(('evacuating', 'team_paused'), ('tasks_blocked',)),
     Inhibition(('team_paused',), ('robot_stuck', 'floor_blocked'), 'involved'),
     Inhibition(('building_unknown',), ('floor_blocked',)),
     Inhibition(('unknown_work', 'outcome_unknown', 'task_keeps_failing'), ('tasks_blocked',)),
-    Inhibition((*_IMMOBILE, *_BREAKS_BODY), ('station_blocked', 'task_keeps_failing'), 'involved'),
+    Inhibition((*_IMMOBILE, *BREAKS_BODY), ('station_blocked', 'task_keeps_failing'), 'involved'),
     Inhibition(('team_stopped',), ('station_blocked',), 'involved'),
     Inhibition(('left_team',), ('tasks_blocked',), 'involved'),
     Inhibition(
-        (*_IMMOBILE, *_BREAKS_BODY, *_HOLDS_BODY, *STANDS, 'building_unknown', 'station_blocked'),
+        (*_IMMOBILE, *BREAKS_BODY, *_HOLDS_BODY, *STANDS, 'building_unknown', 'station_blocked'),
         ('robot_stuck', 'floor_blocked', 'evacuation_incomplete', 'battery_low'),
         'awaited',
     ),
     Inhibition(('floor_blocked',), ('robot_stuck', 'floor_blocked'), 'involved'),
     Inhibition(('floor_blocked',), ('robot_stuck', 'obstacle_hidden'), 'place'),
+    Inhibition(('robot_stuck',), ('robot_stuck',), 'person'),
     Inhibition(('floor_blocked', 'robot_down'), ('tasks_blocked', 'evacuation_incomplete')),
     Inhibition(('robot_stuck',), ('floor_blocked', 'tasks_blocked', 'evacuation_incomplete')),
     Inhibition(('team_stopped',), ('tasks_blocked',), 'held'),

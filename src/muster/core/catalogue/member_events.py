@@ -20,7 +20,7 @@ MEMBER_EVENTS = {
         'leader', "A robot's or squad's model update was invalid", severity='warning'
     ),
     'training_failed': EventKind(
-        'robot', "A step of training a user's model failed", severity='warning'
+        'robot', "A step of training a user's model failed", data='`model`', severity='warning'
     ),
     'trade_declined': EventKind(
         'leader',
@@ -235,7 +235,7 @@ MEMBER_EVENTS = {
     'execution_ended': EventKind(
         'robot',
         'The attempt sends no more commands',
-        data='`outcome`; `trouble`: a [failure '
+        data='`outcome`; `skill`; `trouble`: a [failure '
         'reason](docs/reference/simulation.md#failure-reasons)',
     ),
     'envelope_dropped': EventKind(

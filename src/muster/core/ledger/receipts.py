@@ -36,8 +36,6 @@ MOST_OF_TASKS = 250_000
 MOST_OTHERS = 20_000
 """Receipts of all other requests. They are counted apart, so that a flood of lane requests or
 refusals cannot displace those of tasks."""
-REUSED = 'request_id: '
-"""Begins the refusal of an id that was used for other work."""
 REFUSED_BEFORE = 'this request was refused earlier; ask under a new request id to learn why'
 
 _KEY_BYTES = 8
@@ -88,7 +86,7 @@ def refusal_of_reuse(first: Response) -> Response:
         use += ', which was refused'
     elif first.task_id:
         use += f', of {first.task_id}'
-    reason = f'{REUSED}{first.request_id!r} was already used for {use}; give this one a new id'
+    reason = f'request_id: {first.request_id!r} was already used for {use}; give this one a new id'
     return Response(first.request_id, False, reason=reason, code=refusals.ID_REUSED)
 
 

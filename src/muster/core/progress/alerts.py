@@ -112,7 +112,8 @@ class RobotAlerts:
         silent_s = {
             x.walker.name: x.stall.seconds for x in findings if x.stall.cause is Immobility.SILENT
         }
-        lines = list(_about_positions(walkers, silent_s, now))
+        due = {one.walker.name for one in findings if _code(one)}
+        lines = list(_about_positions(walkers, silent_s, due, now))
         named = {one.subject.name for one in lines}
         for finding in sorted(findings, key=lambda one: one.walker.name):
             if finding.walker.name not in named and (code := _code(finding)):
@@ -161,16 +162,20 @@ def about_failures(failing: Iterable[FailingTask]) -> Iterator[Cause]:
 
 
 def _about_positions(
-    walkers: Mapping[RobotId, Walker], silent_s: Mapping[RobotId, float], now: float
+    walkers: Mapping[RobotId, Walker],
+    silent_s: Mapping[RobotId, float],
+    due: Container[RobotId],
+    now: float,
 ) -> Iterator[Cause]:
     for name, one in sorted(walkers.items()):
+        unheard_s = max(now - one.heard_at, silent_s.get(name, 0))
+        # Silence counts in whole seconds, and must not have another alert for the tenth of them.
+        is_overdue = unheard_s > UNHEARD_S or (name in due and unheard_s >= UNHEARD_S)
         if one.doubt is not None and one.doubt.elsewhere and not one.is_vehicle:
             locate = Remedy(f'Tell {name} where it stands', 'locate', {'robot': name})
             what, advice = f'{name}: {_DOUBTED}', f'run `muster locate {name}`'
             yield cause_of(subject_of(one), what, advice, locate, code='pose_doubted')
-        elif max(now - one.heard_at, silent_s.get(name, 0)) > UNHEARD_S and (
-            one.number < 0 or one.may_be_anywhere
-        ):
+        elif is_overdue and (one.number < 0 or one.may_be_anywhere):
             clear = remedy_for('clear_floor', name)
             advice = f'start it and its driver, or {_CLEAR.format(robot=name)}'
             what = f'{name}: {_UNHEARD}'
@@ -202,6 +207,7 @@ def _code(finding: Finding) -> str:
 
 def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: bool) -> Cause:
     robot, stall = finding.walker.name, finding.stall
+    is_jam = False
     if stall.cause is not None and stall.cause is not Immobility.WAITING:
         is_vehicle = finding.walker.is_vehicle
         state, advice, remedies = advice_for(robot, stall.cause, stall.detail, is_vehicle)
@@ -209,6 +215,7 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: b
         wait = stall.wait or Wait(WaitKind.OTHER)
         state = f'waits for {wait.words}' if stall.cause else 'gets no further'
         advice, remedies = _AFTER_WAITS.get(wait.kind, _JAMMED), _ends_of(wait, robot, stall.task)
+        is_jam = wait.kind not in _AFTER_WAITS
     is_silent = stall.cause is Immobility.SILENT
     if is_silent and has_left:
         state, advice = (x.format(robot=robot) for x in _HAS_LEFT)
@@ -222,7 +229,7 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: b
     what = f'{robot}, near {place}, {state}{blocks}'
     condition = Condition[stall.cause.name] if stall.cause else Condition.STALLED
     condition = Condition.HAS_LEFT if is_silent and has_left else condition
-    facts = Facts(condition, stall.wait, near=place, is_jam=advice == _JAMMED)
+    facts = Facts(condition, stall.wait, near=place, is_jam=is_jam)
     is_paused = stall.wait is not None and stall.wait.kind is WaitKind.PAUSE
     involved = (TEAM.name,) * (is_paused or condition is Condition.TEAM_PAUSED)
     involved += (finding.obstacle,) * bool(finding.obstacle and condition is Condition.WAITING)

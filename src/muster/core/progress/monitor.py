@@ -53,6 +53,7 @@ IN_TRAFFIC = (WaitKind.FLOOR, WaitKind.ZONE)
 MOVING = Stall(0)
 NEEDS_A_PERSON = (Immobility.SILENT, Immobility.FALLEN, Immobility.UNFIT)
 """These raise an alert even if they block nobody. An operator has chosen the others."""
+_OUT_OF_ORDER = (*NEEDS_A_PERSON, Immobility.STOPPED)
 Halts: TypeAlias = Mapping[RobotId, Immobility | None]
 
 
@@ -98,6 +99,8 @@ class ProgressMonitor:
         self._waits = WaitGraph({}, {})
         self._immobile: dict[RobotId, Stall] = {}
         self._down_since: dict[RobotId, float] = {}
+        self._hindered_at: dict[RobotId, float] = {}
+        """When each robot that still cannot move was last down or stopped."""
         self._blocking: tuple[Obstruction, ...] | None = None
         self._barred: dict[RobotId, RobotId] = {}
         """The obstruction of each robot that has no way to its goals."""
@@ -158,6 +161,10 @@ class ProgressMonitor:
             for name, stall in self._immobile.items()
             if stall.cause in NEEDS_A_PERSON
         }
+        self._hindered_at = {
+            name: now if stall.cause in _OUT_OF_ORDER else self._hindered_at.get(name, -math.inf)
+            for name, stall in roots.items()
+        }
         obstructions = tuple(map(self._obstruction, self._immobile))
         for name in sorted(self.dead_spots.keys() - walkers.keys()):
             obstructions += (
@@ -184,7 +191,10 @@ class ProgressMonitor:
         for name, stall in roots.items():
             is_due = stall.cause is Immobility.WAITING or stall.seconds >= table.teammate.alert_s
             is_blocking = name in known and name in self._immobile
-            if not _is_behind(stall):
+            # After silence or a stop, a robot needs a moment until it can make room again.
+            is_parked = stall.cause is Immobility.PARKED and not walkers[name].is_vehicle
+            is_back = is_parked and now - self._hindered_at[name] < STALL_S
+            if not (_is_behind(stall) or is_back):
                 obstacle = self.barriers.obstacles.get(name, '')
                 self.findings.append(Finding(walkers[name], stall, is_blocking, is_due, obstacle))
         return True

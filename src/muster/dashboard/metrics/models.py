@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import math
-import re
 from collections.abc import Collection
 from dataclasses import dataclass
 
@@ -14,13 +13,11 @@ from diagnostic_msgs.msg import DiagnosticArray
 
 from muster.core.types import RobotId
 from muster.invariants.record import Record
-from muster.ros.base.diagnostics import Level
 
 STALE_S = 15.0
 """[s] after which an inference node that says nothing is left out."""
 MOST_LADDERS = 16
 """Of one robot."""
-_PLACE = re.compile(r'rung (\d+) of \d+$')
 
 
 @dataclass(frozen=True)
@@ -46,8 +43,7 @@ class Models:
             robot, _, ladder = status.name.partition(': ')
             if robot != status.hardware_id or not {'rung', 'slowness'} <= values.keys():
                 continue
-            place = _PLACE.search(status.message)
-            tier = int(place[1]) if place else int(status.level == bytes([Level.OK]))
+            tier = _number(values, 'tier')
             answer_s, answer_j = _number(values, 'answer_ms') / 1e3, _number(values, 'answer_j')
             self._set(
                 robot, ladder, Model(values['rung'], tier, answer_s, answer_j, steady + STALE_S)

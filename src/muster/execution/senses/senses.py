@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Mapping
 
 from muster.core.floor.people import PeopleConfig
 from muster.core.health.handicaps import Handicap, Handicaps
-from muster.core.types import Pose2D, RobotReport, separation
+from muster.core.types import FALLEN, Pose2D, RobotReport, separation
 from muster.execution.policy_link import PolicyLink
 from muster.execution.senses.battery import BatteryGauge
 from muster.execution.senses.detections import CAMERA_GRACE_S, Detections
@@ -319,7 +319,7 @@ class Senses:
         if self._unknown_level:
             known = ', '.join(self.levels)
             return f'its driver reports the level {self._unknown_level!r}; the world has {known}'
-        return 'fallen' if self.posture.is_fallen else ''
+        return FALLEN if self.posture.is_fallen else ''
 
     def _battery_problem(self, least: float) -> str:
         if self._needs_battery and not self.battery.is_known(self.setup.time()):

@@ -43,6 +43,7 @@ def ladder_status(robot: str, name: str, respondent: Respondent, workers: int) -
         place = f'rung {governor.rung + 1} of {len(governor.ladder.rungs)}'
         words = f'{governor.name} answers, {place}'
     values = {'rung': governor.name, 'slowness': f'{governor.slowness:.3g}'}
+    values['tier'] = str(0 if governor.is_safe else governor.rung + 1)
     values['workers'] = str(workers)
     if (in_charge := respondent.in_charge) is not None:
         values['answer_ms'] = f'{1e3 * in_charge.measured_s:.3g}'

@@ -31,7 +31,7 @@ def watch_fallbacks(run: GivenTeamRun, team: Team, runnable: Collection[str]) ->
         kind = start.spec.kind
         if kind in team.skills and kind not in runnable:
             log.add(_stand_in(kind, team.skills[kind]))
-        if fallback := of_attempt(last.trouble, last.detail):
+        if fallback := of_attempt(kind, last.trouble, last.detail):
             for watch in (x.watch for x in bodies_of(run).values() if x.watch.failed_at):
                 fallback = replace(fallback, cause=f'{fallback.cause} ({watch.failed_at})')
                 watch.failed_at = ''

@@ -29,7 +29,7 @@ from muster.core.coordinator.execution.unloading import SET_DOWN
 from muster.core.coordinator.execution.way_ahead import WAY_AHEAD
 from muster.core.coordinator.execution.way_home import WAY_HOME
 from muster.core.missions import CHARGE
-from muster.core.types import Pose2D, RobotId, RobotReport, TaskId
+from muster.core.types import FALLEN, Pose2D, RobotId, RobotReport, TaskId
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.referees.energy import EnergyReferee
@@ -83,7 +83,7 @@ class SimulatedBody(abc.ABC):
     def _defect(self) -> str:
         """What truly keeps the body from moving."""
         if self.has_fallen:
-            return 'it has fallen'
+            return FALLEN
         return self.defects[0] if self.defects else ''
 
     @property

@@ -13,7 +13,7 @@ from typing import Any
 import msgspec
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.ledger.receipts import REUSED
+from muster.core.refusals import ID_REUSED
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import RequestId, Response, Stop, Submit, TaskSpec
 from muster.simulation.faults import OtherFiles, ReusedId
@@ -37,7 +37,7 @@ class Mistakes:
         self._accepted: Counter[RequestId] = Counter()
 
     def answered(self, response: Response) -> None:
-        if response.reason.startswith(REUSED):
+        if response.code == ID_REUSED:
             self._refusals[response.request_id] = response.reason
         else:
             self._answers[response.request_id] = response

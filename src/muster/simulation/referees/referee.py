@@ -24,9 +24,9 @@ from muster.core.coordinator.base.replica import Replica, decode_records
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.commands import AwardTasks, Command, TradeTasks, decode_command
 from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.receipts import REUSED
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER
 from muster.core.raft import Entry, EntryKind
+from muster.core.refusals import ID_REUSED
 from muster.core.types import GroupId, MusterError, RequestId, Response, RobotId, TaskId
 from muster.invariants.exactly_once import Intake
 from muster.invariants.nothing_lost import loss_of
@@ -124,7 +124,7 @@ class Referee(Judge):
 
     def answered(self, response: Response) -> None:
         """I3: a request has one answer, whoever gives it, however often it is asked."""
-        if response.reason.startswith(REUSED) and response.request_id in self.reused:
+        if response.code == ID_REUSED and response.request_id in self.reused:
             return
         if before := self._intake.answered(response):
             self.fail('I3', f'request {response.request_id}: first {before}, then {response}')

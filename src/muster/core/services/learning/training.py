@@ -74,6 +74,7 @@ class OwnTraining:
                 severity=Severity.WARNING,
                 subject=self._config.me,
                 detail=f'{name} is left out for {REST_S:g} s: {flaw}',
+                data={'model': name},
             )
 
     def results(self) -> dict[str, Trained]:

@@ -13,7 +13,8 @@ By the charge, the alert is raised in these cases.
   percentage point lower, it also warns if it is waiting for a dock.
 - Below half of that: Its charge is not rising, whatever the cause. The alert is then critical.
 
-The text is renewed whenever the time left has halved. The alert ends when the charge rises.
+The text is renewed whenever the time left has halved. The alert ends when the charge rises, or
+above the reserve with its cause.
 """
 
 from __future__ import annotations
@@ -65,7 +66,10 @@ class BatteryAlert:
         has_dock : it can go to a dock now. Plans let it arrive there with just its reserve.
         """
         is_critical = battery < self.level / 2
-        if not cause and (is_critical or (battery < self.level - CHANGE and not has_dock)):
+        stays = self._told is not None and battery < self.level
+        if not cause and (
+            is_critical or stays or (battery < self.level - CHANGE and not has_dock)
+        ):
             cause = 'it is not charging yet' if has_dock else 'it waits for a dock'
         if self.is_rising or not cause:
             if self._told is not None:
