@@ -51,7 +51,7 @@ class Watched:
             ),
             vehicles=(VehicleView(name='v1', is_commanded=True, is_stopped=True),),
         )
-        self.metrics.loads = (LoadRecord('tote', (), location='robot'),)
+        self.team.hear_loads((LoadRecord('tote', (), location='robot'),), (self.team.team.term, 0))
         self.update()
 
     def update(self, seconds: float = 0.0) -> None:

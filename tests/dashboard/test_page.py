@@ -672,12 +672,12 @@ def test_a_parcel_is_drawn_where_a_robot_sees_it(page: Any, stage: PageStage) ->
 def test_a_load_shows_its_history_and_its_name_stays_text(page: Any, stage: PageStage) -> None:
     show, name = Show(stage), '<i>T/1</i>'
     history = (LoadEntry('picked', 1.0, 'task_0001', 'g1_1', 'pick_north'),)
-    show.document.hear_loads((LoadRecord(name, history),))
+    show.team.hear_loads((LoadRecord(name, history),), (1, 0))
     show.go_on()
     open_tab(page, 'loads')
     page.get_by_text(name).click()
     history += (LoadEntry('delivered', 9.0, 'task_0001', 'g1_1', 'station_1', is_assumed=True),)
-    show.document.hear_loads((LoadRecord(name, history),))
+    show.team.hear_loads((LoadRecord(name, history),), (1, 0))
     show.go_on()
     expect(page.locator('.load li:visible')).to_contain_text(['pick_north', 'station_1'])
     page.get_by_label('Search the loads').fill('another')
@@ -693,7 +693,7 @@ def test_a_delivery_shows_its_load_its_source_and_its_destination(
     )
     show.team.put(Task(id='task_9000', request_id='r', spec=spec))
     picked = LoadEntry('picked', 1.0, 'task_9000', 'g1_1', 'conveyor')
-    show.document.hear_loads((LoadRecord('tote_17', (picked,)),))
+    show.team.hear_loads((LoadRecord('tote_17', (picked,)),), (1, 0))
     show.go_on()
     page.click('#tab-tasks')
     expect(page.get_by_text('tote_17: conveyor to slot_2')).to_be_visible()

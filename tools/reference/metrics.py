@@ -13,9 +13,10 @@ from reference.tables import reference_table
 def describe_metrics() -> str:
     """Every family of metrics that a team with a leader has, by name."""
     metrics = collector.TeamMetrics()
-    metrics.loads = ()
     team = TeamView(**dict.fromkeys(TeamView.__struct_fields__, 0) | {'team': '', 'robots': ()})
-    metrics._snapshot = collector._Snapshot(team, Controls(), True, 0.0, (), {}, {}, {}, {}, {})
+    metrics._snapshot = collector._Snapshot(
+        team, Controls(), True, 0.0, (), (), {}, {}, {}, {}, {}
+    )
     rows = sorted(
         (
             f'`{family.name}{"_total" * (family.type == "counter")}`',

@@ -23,6 +23,7 @@ from muster.client.squads import with_crews, with_robots
 from muster.client.transport import Alert, Status
 from muster.core.alerts import OF_THE_LEADER, TEAM, Cause, OpenAlert, Subject
 from muster.core.coordinator.base.views import Controls, RobotSummary, RobotView, TeamView
+from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.remedies import Remedy
 from muster.core.types import (
@@ -70,6 +71,8 @@ class TeamState:
         self.schedules: tuple[ScheduleStatus, ...] = ()
         self.jobs: tuple[SavedJob, ...] = ()
         self.schedules_version = NOWHERE
+        self.loads: tuple[LoadRecord, ...] = ()
+        self.loads_version = NOWHERE
         self.robots: dict[RobotId, RobotView] = {}
         """By their own reports. Once there is a leader, only those that a leader has named."""
         self.heard_at: dict[RobotId, float] = {}
@@ -226,6 +229,9 @@ class TeamState:
         """Have every event and alert handed on, in the order of arrival."""
         self._listeners.append(listener)
 
+    def follow_loads(self) -> None:
+        """Have the source pass on `loads`, if it does so only on demand."""
+
     # What a source passes on
 
     def hear_team(self, view: TeamView, stamp: float, group: GroupId = '') -> bool:
@@ -241,7 +247,7 @@ class TeamState:
             and view.commit_index < known.commit_index
         ):
             self.has_begun_anew, self.controls_version = True, NOWHERE
-            self.schedules_version = NOWHERE
+            self.schedules_version = self.loads_version = NOWHERE
         self._boards[group] = view
         if not group:
             self._is_confirmed = not self._is_latched or bool(known and known.term == view.term)
@@ -264,6 +270,11 @@ class TeamState:
         """Take all schedules and saved jobs."""
         if version >= self.schedules_version:
             self.schedules, self.jobs, self.schedules_version = schedules, jobs, version
+
+    def hear_loads(self, loads: tuple[LoadRecord, ...], version: Position) -> None:
+        """Take the leader's list of loads."""
+        if version >= self.loads_version:
+            self.loads, self.loads_version = loads, version
 
     def hear_tasks(self, tasks: Mapping[TaskId, Task], term: int, group: GroupId = '') -> None:
         """Take the newest list of the team or of a squad; the term is -1 while it is not whole."""

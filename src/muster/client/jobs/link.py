@@ -108,6 +108,21 @@ class Link(abc.ABC):
         yield from self.found()
         return self.observer.controls
 
+    def with_schedules(self) -> Job[TeamState]:
+        """The state, once it has the present leader's schedules and saved jobs."""
+        team = yield from self.found()
+        yield from self.caught_up()
+        yield from self.until(lambda: self.observer.schedules_version[0] >= team.term, LATCHED_S)
+        return self.observer
+
+    def with_loads(self) -> Job[TeamState]:
+        """Likewise for its loads."""
+        self.observer.follow_loads()
+        team = yield from self.found()
+        yield from self.caught_up()
+        yield from self.until(lambda: self.observer.loads_version[0] >= team.term, 2 * LATCHED_S)
+        return self.observer
+
     @abc.abstractmethod
     def forecasts(self, robots: set[RobotId]) -> Job[ExpectedEnds]:
         """When robots expect to end their tasks, once these have been heard."""

@@ -18,14 +18,10 @@ from muster.client.transport import (
     Status,
 )
 from muster.core.ledger.history import Action
+from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.shift.account import ShiftAccount
-from muster.core.types import (
-    NOTICES,
-    Delivery,
-    TaskId,
-    TaskResult,
-)
+from muster.core.types import NOTICES, Delivery, SavedJob, ScheduleStatus, TaskId, TaskResult
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 
@@ -57,6 +53,15 @@ class JobTransport(JobRunner[SomeLink]):
 
     async def expected_ends(self) -> dict[TaskId, float]:
         return await self.run(queries.expected_ends)
+
+    async def schedules(self) -> list[ScheduleStatus]:
+        return list((await self.run(lambda link: link.with_schedules())).schedules)
+
+    async def jobs(self) -> list[SavedJob]:
+        return list((await self.run(lambda link: link.with_schedules())).jobs)
+
+    async def loads(self) -> list[LoadRecord]:
+        return list((await self.run(lambda link: link.with_loads())).loads)
 
     async def places(self) -> list[PlaceRecord]:
         return list((await self.run(lambda link: link.site())).places)

@@ -18,7 +18,6 @@ from rclpy.qos import QoSProfile
 from std_msgs.msg import String
 
 from muster.client.ros.forecasts import ForecastObserver
-from muster.client.ros.loads import LoadObserver
 from muster.client.ros.model_observer import ModelObserver
 from muster.client.ros.readings import (
     on_level,
@@ -38,7 +37,7 @@ from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import response_from_msg, time_to_msg, warning_to_msg
 from muster.ros.base.operator_messages import refusal_from_msg
-from muster.ros.base.state_topics import ToldControls, ToldSchedules, subscribe
+from muster.ros.base.state_topics import ToldControls, ToldLoads, ToldSchedules, subscribe
 from muster.ros.base.steady_timer import steady_timer
 
 CHECK_S = 0.5
@@ -80,7 +79,7 @@ class TeamObserver(TeamState):
         self._on_response: list[Callable[[Response, RobotId], None]] = []
         self._listening: set[RobotId | GroupId] = set()
         self._events_qos = qos.EVENTS if hears_past else qos.NEW_EVENTS
-        self._hears_events = False
+        self._hears_events = self._follows_loads = False
         topics: tuple[tuple[type, str, Callable[[Any], None], QoSProfile], ...] = (
             (ros.TeamStatus, names.TEAM_STATUS, self._hear_team, qos.STATE),
             (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.EVENTS),
@@ -111,10 +110,11 @@ class TeamObserver(TeamState):
         """It subscribes when it is first used."""
         return ModelObserver(self._node)
 
-    @cached_property
-    def loads(self) -> LoadObserver:
-        """It subscribes when it is first used."""
-        return LoadObserver(self._node)
+    def follow_loads(self) -> None:
+        """Subscribe to the list of loads, which few clients need."""
+        if not self._follows_loads:
+            self._follows_loads = True
+            subscribe(self._node, ToldLoads, lambda x: self.hear_loads(x.loads, x.position))
 
     def departed(self, silent_s: float) -> set[RobotId]:
         """The robots that the leader no longer lists, and that have been silent for that long."""

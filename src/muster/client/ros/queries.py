@@ -17,9 +17,8 @@ from muster.client.ros.inquiry import Inquiry
 from muster.client.ros.team_link import FIND_S, LATCHED_S, Job, TeamLink, until
 from muster.client.transport import ANSWER_S, StopReport
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.services.rollout.status import Models
-from muster.core.types import RobotId, SavedJob, ScheduleStatus, TaskId
+from muster.core.types import RobotId, TaskId
 from muster.ros.base.conversions import explanation_from_msg
 from muster.ros.base.same_names import text_to_msg
 
@@ -28,29 +27,6 @@ BRAKE_S = 2.0
 STAND_S = 8.0
 """[s] that a stop waits in all if every robot has answered, and some still brake. They do so by
 their own clock, which is slow in an overloaded simulator. A client over HTTP waits 12 s."""
-
-
-def schedules(link: TeamLink) -> Job[list[ScheduleStatus]]:
-    """None in a team of a release that has no schedules."""
-    team = yield from link.found()
-    yield from link.caught_up()
-    yield from until(lambda: link.observer.schedules_version[0] >= team.term, LATCHED_S)
-    return list(link.observer.schedules)
-
-
-def loads(link: TeamLink) -> Job[list[LoadRecord]]:
-    """Return none for a team of a release that keeps no history of loads."""
-    observer = link.observer.loads
-    team = yield from link.found()
-    yield from link.caught_up()
-    yield from until(lambda: observer.newest.term >= team.term, 2 * LATCHED_S)
-    return list(observer.newest.loads)
-
-
-def jobs(link: TeamLink) -> Job[list[SavedJob]]:
-    """They are published with the schedules."""
-    yield from schedules(link)
-    return list(link.observer.jobs)
 
 
 def models(link: TeamLink) -> Job[Models]:

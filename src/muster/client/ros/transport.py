@@ -42,14 +42,11 @@ from muster.client.transport import (
     Survey,
 )
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.services.rollout.status import Models
 from muster.core.types import (
     Request,
     Response,
     RobotId,
-    SavedJob,
-    ScheduleStatus,
     Stop,
     TaskId,
 )
@@ -158,15 +155,6 @@ class RosTransport(JobTransport[TeamLink]):
         finally:
             batch.is_abandoned = True
         return answers
-
-    async def schedules(self) -> list[ScheduleStatus]:
-        return await self.run(queries.schedules)
-
-    async def loads(self) -> list[LoadRecord]:
-        return await self.run(queries.loads)
-
-    async def jobs(self) -> list[SavedJob]:
-        return await self.run(queries.jobs)
 
     async def models(self) -> Models:
         return await self.run(queries.models)

@@ -39,6 +39,8 @@ class _Snapshot:
     is_led: bool
     now: float
     tasks: tuple[Task, ...]
+    loads: tuple[LoadRecord, ...] | None
+    """None until the present leader's list has been heard."""
     robots: Mapping[RobotId, RobotView]
     ended: Mapping[str, int]
     terms: Mapping[str, int]
@@ -61,8 +63,6 @@ class TeamMetrics:
         """With a new connection: its team may be another."""
         self.models = Models()
         self.alerts: tuple[Alert, ...] = ()
-        self.loads: tuple[LoadRecord, ...] | None = None
-        """None until the leader's list has been heard."""
         self._histograms.begin()
         self._snapshot: _Snapshot | None = None
         self._ended = dict.fromkeys(('done', 'failed', 'cancelled'), 0)
@@ -106,6 +106,7 @@ class TeamMetrics:
             is_led=heard.is_led,
             now=now,
             tasks=heard.tasks,
+            loads=heard.loads if heard.loads_version[0] >= team.term else None,
             robots=robots,
             ended=self._ended,
             terms=terms,
@@ -143,7 +144,7 @@ class TeamMetrics:
         if is_led:
             yield from _tasks(seen)
             yield from _controls(seen.controls)
-            yield from _loads(self.loads)
+            yield from _loads(seen.loads)
         yield from _consensus(seen)
         yield from _robots(seen)
         yield from _models(seen)

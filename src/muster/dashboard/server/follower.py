@@ -26,7 +26,7 @@ from muster.dashboard.markers import MarkerStream
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.parcels import ParcelObserver
 from muster.dashboard.resources import ResourceObserver
-from muster.dashboard.server.incident_topic import IncidentTopic, has_messages
+from muster.dashboard.server.incident_topic import IncidentTopic
 from muster.dashboard.server.past_events import recall_events
 from muster.dashboard.server.site_follower import SiteFollower
 from muster.dashboard.server.site_watch import SiteWatch
@@ -124,8 +124,7 @@ class Follower:
         )
         self._knows_lanes = False
         self._site_watch = SiteWatch(node)
-        publishes = self._on_markers is None and has_messages()
-        self._incidents = IncidentTopic(link) if publishes else None
+        self._incidents = IncidentTopic(link) if self._on_markers is None else None
         self._recall = recall_events(link, self._take_past)
         self._parcels = ParcelObserver(node, self._document.hear_objects)
         if self._on_markers is None:
@@ -184,8 +183,8 @@ class Follower:
             self._knows_lanes = True
         self._shown_at, self._has_news = time.monotonic(), False
         document, heard, steady = self._document, link.observer, time.monotonic()
-        if self._audience.size:  # The list is sent only to a server whose page has been opened.
-            document.hear_loads(heard.loads.newest.loads)
+        if self._audience.size or steady - self._scraped_at < SCRAPED_S:
+            heard.follow_loads()
         if heard.team is not None:
             sites = heard.controls.sites
             version = (link, heard.team.team, sites.current if sites is not None else None)
@@ -201,10 +200,6 @@ class Follower:
         # A former leader's latched status would set the counters back.
         self._was_led |= heard.is_current
         self._metrics.alerts = tuple(one for one in heard.active_alerts() if one.code != SHUT_DOWN)
-        if steady - self._scraped_at < SCRAPED_S and heard.loads.newest.term >= 0:
-            self._metrics.loads = heard.loads.newest.loads
-        else:
-            self._metrics.loads = None
         if self._was_led:
             self._metrics.update(heard, document.meter.waited_s, document.capacities)
         self._parcels.listen_to(document.parcel_watchers() if self._audience.size else [])

@@ -21,11 +21,6 @@ from muster.ros.base.same_names import text_to_msg
 _TEXTS = ('id', 'cause', 'subject', 'subject_kind', 'title', 'detail', 'place', 'next_step')
 
 
-def has_messages() -> bool:
-    """Return whether muster_msgs is new enough. The dashboard also runs with an older build."""
-    return hasattr(ros, 'IncidentArray')
-
-
 class IncidentTopic:
     """Lives as long as its link, and is used on that link's thread."""
 

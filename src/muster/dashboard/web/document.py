@@ -51,7 +51,6 @@ from muster.client.transport import Alert, missing_voters
 from muster.core.alerts import OF_THE_LEADER
 from muster.core.coordinator.base.views import Controls, RobotView
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
-from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.services.rollout.status import Models
@@ -193,10 +192,6 @@ class TeamDocument:
         """[J] of the batteries; empty without a team file."""
         return self._floor.capacities if self._floor is not None else {}
 
-    def hear_loads(self, loads: tuple[LoadRecord, ...]) -> None:
-        """Take in the history of all loads."""
-        self._parcels.hear(loads)
-
     def _follow_ledger(self, state: TeamState) -> None:
         """Write the rows that have changed. A bare name could be a special key in JavaScript."""
         if (schedules := state.schedules) is not self._told_schedules:
@@ -204,6 +199,7 @@ class TeamDocument:
             self._schedules = {f'#{one.schedule.name}': schedule_row(one) for one in schedules}
         if (jobs := state.jobs) is not self._told_jobs:
             self._told_jobs, self._jobs = jobs, {f'#{one.name}': job_row(one) for one in jobs}
+        self._parcels.hear(state.loads)
         before, controls = self._controls, state.controls
         self._controls = controls
         if controls.stations != before.stations:

@@ -18,7 +18,7 @@ from muster.core.coordinator.floor_service import OF_THE_FLOOR
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.hierarchy.host import Host
 from muster.core.remedy_lists import AlertRemedies, RemedyList
-from muster.core.types import GroupId, RobotId
+from muster.core.types import RobotId
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 from muster.simulation.given_team import GivenTeamRun
 
@@ -31,8 +31,8 @@ class Published(NamedTuple):
     stamp: float
 
 
-def pass_on(published: Iterable[Published], state: TeamState) -> dict[GroupId, Board]:
-    """Have a state hear some robots, and return the boards that have counted."""
+def pass_on(published: Iterable[Published], state: TeamState) -> None:
+    """Have a state hear some robots."""
     taken = {}
     for view, boards, stamp in published:
         state.hear_robot(view)
@@ -44,7 +44,7 @@ def pass_on(published: Iterable[Published], state: TeamState) -> dict[GroupId, B
         if not group:
             state.hear_controls(board.controls, version := (board.view.term, board.log_index))
             state.hear_schedules(board.schedules, board.jobs, version)
-    return taken
+            state.hear_loads(board.loads, version)
 
 
 class VirtualObserver(TeamState):
@@ -52,7 +52,6 @@ class VirtualObserver(TeamState):
 
     def __init__(self, run: GivenTeamRun) -> None:
         super().__init__(lambda: run.agenda.now, run.robots)
-        self.boards: dict[GroupId, Board] = {}
         self.ends = ExpectedEnds()
         self._run = run
         self._raised_by: dict[tuple[RobotId, str], object] = {}
@@ -114,7 +113,7 @@ class VirtualObserver(TeamState):
 
     def look(self) -> None:
         """Hear the status of each robot, and the boards of the leaders."""
-        self.boards |= pass_on(self.published().values(), self)
+        pass_on(self.published().values(), self)
         self.end_orphaned_alerts()
 
     def end_orphaned_alerts(self) -> None:

@@ -23,11 +23,10 @@ from muster.client.transport import (
     Survey,
 )
 from muster.core.coordinator.status.explanation import Explanation, explain_ended
-from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.services.interface import find
 from muster.core.services.learning.hooks import LearningMember
 from muster.core.services.rollout.status import Models, RobotModels, merged, summaries_of
-from muster.core.types import Request, Response, RobotId, SavedJob, ScheduleStatus, Stop, TaskId
+from muster.core.types import Request, Response, RobotId, Stop, TaskId
 from muster.runtime.storage.archive import Query
 from muster.scenarios.virtual import bodies
 from muster.scenarios.virtual.link import VirtualLink
@@ -79,18 +78,6 @@ class VirtualTransport(JobTransport[VirtualLink]):
         if requests and not self._link.observer.hosts:
             await self.run(VirtualLink.found)
         return await self.run(lambda link: link.request_all(requests, on_answer, timeout))
-
-    async def schedules(self) -> list[ScheduleStatus]:
-        await self.run(VirtualLink.found)
-        return list(self._link.observer.schedules)
-
-    async def loads(self) -> list[LoadRecord]:
-        await self.run(VirtualLink.found)
-        return list(self._link.observer.boards[''].loads)
-
-    async def jobs(self) -> list[SavedJob]:
-        await self.run(VirtualLink.found)
-        return list(self._link.observer.jobs)
 
     async def models(self) -> Models:
         return await self.run(_models)

@@ -76,7 +76,6 @@ class _Ask:
     command: TradeTasks
     first: tuple[RecallTask | AwardTasks, ...]
     waiting: set[RobotId]
-    takers: Mapping[RobotId, tuple[TaskId, ...]]
     until: float
     answered: dict[RobotId, str] = field(default_factory=dict)
 
@@ -307,7 +306,6 @@ class Trader:
             command,
             tuple(first),
             set(gives) | set(takes),
-            {robot: tuple(one for one, _ in some) for robot, some in takes.items()},
             now.steady + self._config.auction.bid_timeout_s,
         )
         for robot in sorted(self._ask.waiting):
