@@ -29,6 +29,7 @@ class ClockReporter:
         self._leader: RobotId = ''
         self._sent_at = -math.inf
         self._is_alerting = False
+        self._epoch = time.epoch
 
     def tick(
         self, leader: RobotId, ledger: Ledger, readings: Callable[[], tuple[Reading, ...]]
@@ -44,6 +45,14 @@ class ClockReporter:
             self._leader, self._sent_at, time.is_in_doubt = leader, now.steady, False
             report = ClockReport(now.steady, now.node, time.epoch, ledger.time_epoch, readings())
             self._outbox.send(leader, report)
+
+    def follow_correction(self, ledger: Ledger) -> None:
+        """Judge this robot's clock as soon as team time has been corrected. Until its next report
+        the alert would depend on the leader alone, and end if that is lost."""
+        time = self._time
+        if time.epoch != self._epoch and time.is_checked(ledger) and time.fits(ledger):
+            self._epoch = time.epoch
+            self.own_reading()
 
     def own_reading(self) -> tuple[Reading, ...]:
         """The wall clock of this robot. Also raises or ends the alert about it."""
