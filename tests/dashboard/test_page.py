@@ -21,7 +21,7 @@ from muster.core.model_versions import Stage
 from muster.core.services.learning.status import Comparison, Learning
 from muster.core.services.learning.types.model import ErrorSample
 from muster.core.services.rollout.agent import LadderStatus
-from muster.core.services.rollout.status import Models, RolloutSummary
+from muster.core.services.rollout.status import RobotModels, RolloutSummary
 from muster.core.types import (
     MISSION,
     Cancel,
@@ -572,7 +572,7 @@ def test_models_are_shown_and_a_rollout_is_steered(page: Any, stage: PageStage) 
         reason='',
     )
     status = LadderStatus(ladder='walk', rung='<b>int8', latency_s=0.00123, energy_j=0.0037)
-    show.document.hear_models(Models((rollout,), {'r1': (status,)}))
+    show.team.hear_models(RobotModels('r1', (status,), 1, (rollout,)))
     show.go_on()
     expect(page.locator('.ladders td')).to_have_text(
         ['r1', 'walk', '<b>int8', '1.23 ms', '3.7 mJ']
@@ -590,19 +590,19 @@ def test_models_are_shown_and_a_rollout_is_steered(page: Any, stage: PageStage) 
         SteerRollout('', 'walk', action) for action in ('pause', 'promote', 'rollback')
     ]
     ended = msgspec.structs.replace(rollout, stage=Stage.ROLLED_BACK, reason='r1: falls: 1')
-    show.document.hear_models(Models((ended,), {}))
+    show.team.hear_models(RobotModels('r1', (), 2, (ended,)))
     show.go_on()
     expect(page.locator('.rollout')).to_contain_text('r1: falls: 1')
     expect(buttons).to_have_count(0)
     values, errors = (Comparison('r1', 'speed', 'm/s', 1, 0.5),), (ErrorSample(0, 3, 0.05, 0.5),)
     learning = Learning(number=6, version=3, is_frozen=False, values=values, errors=errors)
-    show.document.hear_models(Models((), {}, learning))
+    show.team.hear_models(RobotModels('r1', (), 2, (), learning))
     show.go_on()
     expect(page.locator('.learning td')).to_contain_text(['1 m/s', '0.5 m/s', '50.0 %', '5.0 %'])
     buttons = page.locator('.learning').get_by_role('button')
     for is_frozen, label in ((False, 'Freeze'), (True, 'Thaw')):
         learning = msgspec.structs.replace(learning, is_frozen=is_frozen)
-        show.document.hear_models(Models((), {}, learning))
+        show.team.hear_models(RobotModels('r1', (), 2, (), learning))
         show.go_on()
         expect(buttons).to_have_text([label, 'Reset'])
         with page.expect_response('**/requests'):

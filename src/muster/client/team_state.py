@@ -23,9 +23,11 @@ from muster.client.squads import with_crews, with_robots
 from muster.client.transport import Alert, Status
 from muster.core.alerts import OF_THE_LEADER, TEAM, Cause, OpenAlert, Subject
 from muster.core.coordinator.base.views import Controls, RobotSummary, RobotView, TeamView
+from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.remedies import Remedy
+from muster.core.services.rollout.status import Models, RobotModels, merged
 from muster.core.types import (
     STOPPED,
     ClosureEnd,
@@ -45,6 +47,8 @@ NOWHERE = (-1, -1)
 STOP, RELEASE = 'robot_stopped', 'robot_released'
 ONSETS = {STOP, RELEASE, 'robot_unfit', 'robot_paused', 'team_paused', 'evacuation_started'}
 """The events that say who has begun a state, and when."""
+MODELS_S = 10.0
+"""[s] for which a robot's models are current. It tells them at least every 4 s."""
 
 
 class TeamState:
@@ -76,6 +80,9 @@ class TeamState:
         self.robots: dict[RobotId, RobotView] = {}
         """By their own reports. Once there is a leader, only those that a leader has named."""
         self.heard_at: dict[RobotId, float] = {}
+        self.forecasts = ExpectedEnds()
+        self.told_models: dict[RobotId, tuple[RobotModels, float]] = {}
+        """Each robot's, with the time at which they were heard."""
         self.onsets: dict[tuple[str, RobotId], Record] = {}
         """The newest of the `ONSETS` of each kind and subject."""
         self.opened_at = self.subscribed_at = clock()
@@ -189,6 +196,24 @@ class TeamState:
         """The robots that have been heard lately, also those that wait to join."""
         return self._alerts.heard
 
+    @property
+    def models(self) -> Models:
+        """By the robots whose word on them is current."""
+        since = self.clock() - MODELS_S
+        recent = (told for told, at in self.told_models.values() if at > since)
+        return merged([x for x in recent if self.report(x.robot).state != 'stale'])
+
+    def under_way(self, tasks: Iterable[Task]) -> list[Task]:
+        """Those of some tasks whose robots a leader hears now, and which may work."""
+        alive = {name for name, one in self.current_members.items() if one.is_alive}
+        working = set() if self.controls.is_evacuating else alive - {*self.controls.paused}
+        return [x for x in tasks if x.is_held and working.issuperset(x.crew or (x.robot,))]
+
+    def expected_ends(self, tasks: Iterable[Task]) -> dict[TaskId, float]:
+        """[s] team time at which tasks should end; only those whose forecast is current."""
+        ends = {task.id: self.forecasts.of(task) for task in self.under_way(tasks)}
+        return {task_id: end for task_id, end in ends.items() if end is not None}
+
     def reports_stop(self, robot: RobotId) -> bool:
         """Whether a robot's last report shows that it is stopped.
 
@@ -231,6 +256,10 @@ class TeamState:
 
     def follow_loads(self) -> None:
         """Have the source pass on `loads`, if it does so only on demand."""
+
+    def follow_forecasts(self) -> float:
+        """Likewise for forecasts that were made earlier. Returns since when it does."""
+        return -math.inf
 
     # What a source passes on
 
@@ -276,6 +305,10 @@ class TeamState:
         if version >= self.loads_version:
             self.loads, self.loads_version = loads, version
 
+    def hear_models(self, told: RobotModels) -> None:
+        """Take what a robot tells of its models, and of the roll-outs."""
+        self.told_models[told.robot] = told, self.clock()
+
     def hear_tasks(self, tasks: Mapping[TaskId, Task], term: int, group: GroupId = '') -> None:
         """Take the newest list of the team or of a squad; the term is -1 while it is not whole."""
         self._task_lists[group] = tasks
@@ -301,6 +334,8 @@ class TeamState:
         """Take an event that has just been told."""
         if record.kind in ONSETS and record.at >= self._onset(record).at:
             self.onsets[record.kind, record.subject] = record
+        elif record.kind == ENDS_EXPECTED:
+            self.forecasts.hear(record.robot, record.data)
         self._tell(record)
 
     def recall(self, records: Iterable[Record]) -> None:

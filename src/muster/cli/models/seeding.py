@@ -24,7 +24,7 @@ from muster.client import Client
 from muster.client.errors import LeftAloneError
 from muster.client.exits import FailedError
 from muster.client.ros.live_runs import team_environment
-from muster.client.ros.model_observer import ModelObserver
+from muster.client.ros.observer import TeamObserver
 from muster.client.ros.ros_session import RosSession
 from muster.core.model_versions import Gates, RolloutPlan, Stage
 from muster.core.services.rollout.status import Models, RolloutSummary
@@ -112,10 +112,12 @@ def _serve(
     say = _once(lambda line: echo(line, err=True))
     with RosSession('muster_rollout', team_environment(os.environ)) as session:
         FileLink(session.node, team, f'operator_{uuid.uuid4().hex[:8]}', heard)
-        observer = ModelObserver(session.node)
+        observer = TeamObserver(session.node, is_lean=True)
+        observer.follow_tasks(False)
+        observer.follow_models()
         while True:
             session.spin(LOOK_S)
-            models = observer.models()
+            models = observer.models
             rollout = models.rollout(package.ladder)
             # A request id that was used before starts nothing, and has the old roll-out's answer.
             is_late = time.monotonic() > observer.opened_at + START_S

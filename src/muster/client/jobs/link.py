@@ -16,7 +16,6 @@ from typing import Any, TypeAlias, TypeVar
 
 from muster.client.team_state import TeamState
 from muster.core.coordinator.base.views import Controls, TeamView
-from muster.core.coordinator.status.expected_ends import ExpectedEnds
 from muster.core.ledger.task import Task
 from muster.core.model_versions import ModelFile
 from muster.core.types import RobotId
@@ -122,10 +121,6 @@ class Link(abc.ABC):
         yield from self.caught_up()
         yield from self.until(lambda: self.observer.loads_version[0] >= team.term, 2 * LATCHED_S)
         return self.observer
-
-    @abc.abstractmethod
-    def forecasts(self, robots: set[RobotId]) -> Job[ExpectedEnds]:
-        """When robots expect to end their tasks, once these have been heard."""
 
     @abc.abstractmethod
     def site(self) -> Job[SiteListing]:

@@ -21,7 +21,7 @@ from muster.client.jobs.archive_reader import (
     read_events,
     read_tasks,
 )
-from muster.client.jobs.link import FIND_S, Job, Link
+from muster.client.jobs.link import FIND_S, LATCHED_S, Job, Link
 from muster.client.transport import Alert, Closure, EventPage, Status, whom_to_switch_on
 from muster.core.ledger.history import Action, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
@@ -91,15 +91,12 @@ def incidents(link: Link) -> Job[tuple[Incident, ...]]:
 
 def expected_ends(link: Link) -> Job[dict[TaskId, float]]:
     """[s] team time, for the tasks of robots that are heard and may work."""
-    told = yield from link.controls()
-    listed = yield from link.current_tasks()
-    team = link.observer.team
-    assert team is not None
-    working = {one.robot for one in team.robots if one.is_alive} - {*told.paused}
-    held = [task for task in listed if task.is_held and working.issuperset(task.crew)]
-    forecasts = yield from link.forecasts({robot for task in held for robot in task.crew})
-    ends = {} if told.is_evacuating else {task.id: forecasts.of(task) for task in held}
-    return {task_id: end for task_id, end in ends.items() if end is not None}
+    yield from link.controls()
+    listed, state = (yield from link.current_tasks()), link.observer
+    robots = {robot for task in state.under_way(listed) for robot in task.crew}
+    left_s = state.follow_forecasts() + 2 * LATCHED_S - link.monotonic()
+    yield from link.until(lambda: state.forecasts.has_heard(robots), left_s)
+    return state.expected_ends(listed)
 
 
 def tasks(link: Link, wanted: TaskFilter, limit: int, is_archived: bool) -> Job[list[Task]]:

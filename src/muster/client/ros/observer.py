@@ -8,7 +8,7 @@ from __future__ import annotations
 import contextlib
 import time
 from collections.abc import Callable, Iterable
-from functools import cached_property, partial
+from functools import partial
 from typing import Any
 
 import msgspec
@@ -17,8 +17,6 @@ from rclpy.node import Node
 from rclpy.qos import QoSProfile
 from std_msgs.msg import String
 
-from muster.client.ros.forecasts import ForecastObserver
-from muster.client.ros.model_observer import ModelObserver
 from muster.client.ros.readings import (
     on_level,
     record_of_alert,
@@ -32,7 +30,8 @@ from muster.client.ros.two_teams import TwoTeams
 from muster.client.squads import squads_in
 from muster.client.team_state import TeamState
 from muster.core.remedy_lists import RemedyList
-from muster.core.types import UNREADABLE, GroupId, Response, RobotId
+from muster.core.services.rollout.status import RobotModels
+from muster.core.types import UNREADABLE, GroupId, Response, RobotId, TaskId
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import response_from_msg, time_to_msg, warning_to_msg
@@ -80,6 +79,7 @@ class TeamObserver(TeamState):
         self._listening: set[RobotId | GroupId] = set()
         self._events_qos = qos.EVENTS if hears_past else qos.NEW_EVENTS
         self._hears_events = self._follows_loads = False
+        self._followed_since: dict[str, float] = {}
         topics: tuple[tuple[type, str, Callable[[Any], None], QoSProfile], ...] = (
             (ros.TeamStatus, names.TEAM_STATUS, self._hear_team, qos.STATE),
             (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.EVENTS),
@@ -100,15 +100,18 @@ class TeamObserver(TeamState):
             self._listen_to(robot)
         steady_timer(node, CHECK_S, self.check_alerts)
 
-    @cached_property
-    def forecasts(self) -> ForecastObserver:
-        """It subscribes when it is first used."""
-        return ForecastObserver(self._node)
+    def follow_forecasts(self) -> float:
+        return self._follow(ros.Event, names.TEAM_FORECASTS, self._hear_forecast)
 
-    @cached_property
-    def models(self) -> ModelObserver:
-        """It subscribes when it is first used."""
-        return ModelObserver(self._node)
+    def follow_models(self) -> float:
+        """Subscribe to the robots' models. Returns since when it does."""
+        return self._follow(String, names.TEAM_MODELS, self._hear_models)
+
+    @property
+    def has_all_models(self) -> bool:
+        """Those of every robot that is known to publish them."""
+        topic = names.of_team(self._node, names.TEAM_MODELS)
+        return len(self.told_models) >= self._node.count_publishers(topic)
 
     def follow_loads(self) -> None:
         """Subscribe to the list of loads, which few clients need."""
@@ -151,6 +154,13 @@ class TeamObserver(TeamState):
             self.hear_tasks({}, -1, group)
             if is_wanted:
                 self._listen_to_tasks(group)
+
+    def _follow(self, kind: type, topic: str, hear: Callable[[Any], None]) -> float:
+        if topic not in self._followed_since:
+            self._followed_since[topic] = self.clock()
+            name = names.of_team(self._node, topic)
+            self._node.create_subscription(kind, name, hear, qos.ALERTS)
+        return self._followed_since[topic]
 
     def _listen_to_events(self) -> None:
         if not self._hears_events:
@@ -253,6 +263,15 @@ class TeamObserver(TeamState):
     def _hear_remedies(self, message: String) -> None:
         with contextlib.suppress(*UNREADABLE):
             self._alerts.hear_remedies(msgspec.json.decode(message.data, type=RemedyList))
+
+    def _hear_forecast(self, message: ros.Event) -> None:
+        with contextlib.suppress(*UNREADABLE):
+            data = msgspec.json.decode(message.data, type=dict[str, dict[TaskId, float]])
+            self.forecasts.hear(message.robot, data)
+
+    def _hear_models(self, message: String) -> None:
+        with contextlib.suppress(*UNREADABLE):
+            self.hear_models(msgspec.json.decode(message.data, type=RobotModels))
 
     def _hear_response(self, message: ros.TaskResponse) -> None:
         if message.accepted:  # A refusal also comes on its own topic, with its code.

@@ -31,16 +31,17 @@ their own clock, which is slow in an overloaded simulator. A client over HTTP wa
 
 def models(link: TeamLink) -> Job[Models]:
     """Empty for a team without ladders."""
-    observer = link.observer.models
+    observer = link.observer
+    since = observer.follow_models()
     yield from link.found()
     yield from until(lambda: link.has_heard_all, link.statuses_due_s)
-    team = link.observer.team
-    alive = [one.robot for one in team.robots if one.is_alive] if team is not None else []
+    alive = {name for name, one in observer.current_members.items() if one.is_alive}
     # A robot's publisher of models may be discovered after its others. All have one if they learn.
-    since = time.monotonic() if observer.models().learning else observer.opened_at
-    yield from until(lambda: observer.has_heard(alive), since + 2 * LATCHED_S - time.monotonic())
-    yield from until(lambda: observer.has_heard_all, 2 * LATCHED_S)
-    return observer.models()
+    since = time.monotonic() if observer.models.learning else since
+    left_s = since + 2 * LATCHED_S - time.monotonic()
+    yield from until(lambda: observer.told_models.keys() >= alive, left_s)
+    yield from until(lambda: observer.has_all_models, 2 * LATCHED_S)
+    return observer.models
 
 
 def explain(link: TeamLink, task_id: TaskId) -> Job[Explanation]:

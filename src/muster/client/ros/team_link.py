@@ -51,7 +51,6 @@ from muster.client.ros.requester import Requester
 from muster.client.ros.ros_session import RosSession
 from muster.client.transport import whom_to_switch_on
 from muster.core.coordinator.base.views import Controls, TeamView
-from muster.core.coordinator.status.expected_ends import ExpectedEnds
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.model_versions import ModelFile
@@ -247,12 +246,6 @@ class TeamLink(Link):
             return msgspec.json.decode(heard[-1].data, type=SiteListing)
         except UNREADABLE as error:
             raise FailedError(f'the site of {team.leader} cannot be read: {error}') from error
-
-    def forecasts(self, robots: set[RobotId]) -> Job[ExpectedEnds]:
-        heard = self.observer.forecasts
-        left_s = heard.opened_at + 2 * LATCHED_S - time.monotonic()
-        yield from until(lambda: heard.robots >= robots, left_s)
-        return heard.ends
 
     def archives(self, robots: list[RobotId]) -> Job[list[RobotId]]:
         made = {robot: self.archive_client(robot) for robot in robots}

@@ -113,6 +113,8 @@ class Follower:
         self._traffic_file = TrafficFile(self._folder, link.domain) if self._folder else None
         link.observer.hear_records(self._document.hear)
         link.observer.hear_records(self._hear)
+        link.observer.follow_models()
+        link.observer.follow_forecasts()
         node = link.session.node
         self._injector = Injector(node)
         self._was_led = False
@@ -190,7 +192,6 @@ class Follower:
             version = (link, heard.team.team, sites.current if sites is not None else None)
             if (world := self._site.take(version)) is not None:
                 document.hear_world(heard.team.team, world, sites.former_names if sites else {})
-        document.hear_models(heard.models.models())
         shown = document.write(heard, survey.queues)
         if self._traffic_file is not None:
             self._traffic_file.follow(heard, document.meter)

@@ -50,7 +50,7 @@ from muster.client.team_state import TeamState
 from muster.client.transport import Alert, missing_voters
 from muster.core.alerts import OF_THE_LEADER
 from muster.core.coordinator.base.views import Controls, RobotView
-from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
+from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.services.rollout.status import Models
@@ -156,7 +156,6 @@ class TeamDocument:
         """Whether each is still there."""
         self._retelling = Retelling()
         self._events = EventList()
-        self._ends = ExpectedEnds()
         self._held: list[Task] = []
         self._cut_off: Document | None = None
         """None after a change of the tasks or the lanes."""
@@ -178,7 +177,6 @@ class TeamDocument:
         self._told_jobs: tuple[SavedJob, ...] = ()
         self._jobs: Document = {}
         self._stations: Document = {}
-        self._models: Document = {'rollouts': [], 'ladders': []}
         self._parcels = Parcels(None)
         self._robot_rows: Document = {}
 
@@ -240,17 +238,6 @@ class TeamDocument:
         self._blockers = {_renamed(one, former_names): it for one, it in self._blockers.items()}
         self._set_closed(self._closed)
 
-    def hear_models(self, models: Models) -> None:
-        """Take in the roll-outs and the robots' ladders."""
-        ladders = [
-            {**msgspec.to_builtins(one), 'robot': robot, 'phase': _phase(one)}
-            for robot, own in models.robots.items()
-            for one in own
-        ]
-        self._models = {'rollouts': msgspec.to_builtins(list(models.rollouts)), 'ladders': ladders}
-        if models.learning is not None:
-            self._models['learning'] = msgspec.json.decode(msgspec.json.encode(models.learning))
-
     def hear_objects(self, robot: RobotId, sightings: Iterable[tuple[str, float, float]]) -> None:
         """Take in what a robot's perception sees: names, perhaps with a level, and positions."""
         self._parcels.see(sightings, self._robot_rows.get(robot, {}).get('level', ''))
@@ -265,10 +252,7 @@ class TeamDocument:
 
     def hear(self, record: Record) -> None:
         """Take in an event or an alert."""
-        if not self._retelling.is_first(record):
-            return
-        if record.kind == ENDS_EXPECTED:
-            self._ends.hear(record.robot, record.data)
+        if record.kind == ENDS_EXPECTED or not self._retelling.is_first(record):
             return
         if record.kind in (ALERT_RAISED, ALERT_CLEARED) and record.data['code'] in OF_THE_LEADER:
             return
@@ -330,12 +314,12 @@ class TeamDocument:
                 for key, row in self._members_of(view).items()
             },
             'tasks': self._task_rows,
-            'ends': {one.id: end for one in self._held if (end := self._ends.of(one))},
+            'ends': heard.expected_ends(self._held),
             'cut_off': self._find_cut_off([view.pose for view in bodies.values()]),
             'schedules': self._schedules,
             'jobs': self._jobs,
             'stations': self._stations,
-            'models': self._models,
+            'models': _models(heard.models),
             'loads': self._parcels.histories,
             'parcels': self._parcels.shown,
             'alerts': self._alerts,
@@ -507,6 +491,18 @@ def _pose_at(point: list[Any]) -> Pose2D:
 
 def _is_passed(point: list[Any], pose: Pose2D) -> bool:
     return separation(_pose_at(point), pose) < PASSED_M
+
+
+def _models(models: Models) -> Document:
+    ladders = [
+        {**msgspec.to_builtins(one), 'robot': robot, 'phase': _phase(one)}
+        for robot, own in models.robots.items()
+        for one in own
+    ]
+    shown = {'rollouts': msgspec.to_builtins(list(models.rollouts)), 'ladders': ladders}
+    if models.learning is not None:
+        shown['learning'] = msgspec.json.decode(msgspec.json.encode(models.learning))
+    return shown
 
 
 def _phase(status: LadderStatus) -> str:

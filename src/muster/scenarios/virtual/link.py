@@ -20,7 +20,6 @@ from muster.client.transport import OnAnswer, whom_to_switch_on
 from muster.core import kernel, refusals
 from muster.core.coordinator.base.effects import Effect
 from muster.core.coordinator.base.views import TeamView
-from muster.core.coordinator.status.expected_ends import ExpectedEnds
 from muster.core.ledger.history import Archive
 from muster.core.model_versions import ModelFile
 from muster.core.types import Request, RequestId, Response, RobotId
@@ -165,10 +164,6 @@ class VirtualLink(Link):
             raise NoTeamError(f'the team has no majority, so nobody leads; running: {running}')
         assert self.observer.team is not None
         return self.observer.team
-
-    def forecasts(self, robots: set[RobotId]) -> Job[ExpectedEnds]:
-        yield from ()
-        return self.observer.ends
 
     def site(self) -> Job[SiteListing]:
         history = (yield from self.controls()).sites

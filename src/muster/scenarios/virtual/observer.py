@@ -15,7 +15,7 @@ from muster.core.alerts import Subject, renewed
 from muster.core.coordinator.base.effects import Effect, Report, Warn
 from muster.core.coordinator.base.views import Board, RobotView
 from muster.core.coordinator.floor_service import OF_THE_FLOOR
-from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
+from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
 from muster.core.hierarchy.host import Host
 from muster.core.remedy_lists import AlertRemedies, RemedyList
 from muster.core.types import RobotId
@@ -52,7 +52,6 @@ class VirtualObserver(TeamState):
 
     def __init__(self, run: GivenTeamRun) -> None:
         super().__init__(lambda: run.agenda.now, run.robots)
-        self.ends = ExpectedEnds()
         self._run = run
         self._raised_by: dict[tuple[RobotId, str], object] = {}
         self.told: dict[tuple[RobotId, str], Warn] = {}
@@ -83,9 +82,7 @@ class VirtualObserver(TeamState):
         """Take an event or an alert."""
         at, steady = self.time_of(robot), self._run.agenda.now
         if isinstance(told, Report):
-            if told.kind == ENDS_EXPECTED:
-                self.ends.hear(robot, told.data)
-            if self._listeners or told.kind in ONSETS:
+            if self._listeners or told.kind in ONSETS or told.kind == ENDS_EXPECTED:
                 self.hear_event(Record(at=at, steady=steady, robot=robot, **asdict(told)))
         elif isinstance(told, Warn) and told.is_active:
             key, data = (robot, told.code), {'code': told.code, 'level': told.level}

@@ -25,7 +25,7 @@ from muster.client.transport import (
 from muster.core.coordinator.status.explanation import Explanation, explain_ended
 from muster.core.services.interface import find
 from muster.core.services.learning.hooks import LearningMember
-from muster.core.services.rollout.status import Models, RobotModels, merged, summaries_of
+from muster.core.services.rollout.status import Models, RobotModels, summaries_of
 from muster.core.types import Request, Response, RobotId, Stop, TaskId
 from muster.runtime.storage.archive import Query
 from muster.scenarios.virtual import bodies
@@ -118,12 +118,12 @@ def _survey(link: VirtualLink) -> Job[Survey]:
 
 def _models(link: VirtualLink) -> Job[Models]:
     yield from link.found()
-    told = []
     for name, host in link.observer.hosts.items():
         rollouts, member = host.coordinator.ledger.rollouts, find(host.services, LearningMember)
         learning = member.own.status if member is not None else None
-        told.append(RobotModels(name, (), rollouts.number, summaries_of(rollouts), learning))
-    return merged(told)
+        told = RobotModels(name, (), rollouts.number, summaries_of(rollouts), learning)
+        link.observer.hear_models(told)
+    return link.observer.models
 
 
 def _explain(link: VirtualLink, task_id: TaskId) -> Job[Explanation]:

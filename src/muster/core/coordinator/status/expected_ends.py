@@ -10,7 +10,7 @@ far behind.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from muster.core.ledger.missions import awaits_confirmation
@@ -29,6 +29,10 @@ class ExpectedEnds:
     def hear(self, robot: RobotId, data: Mapping[str, Any]) -> None:
         """Take the `data` of an `ENDS_EXPECTED` event. It replaces the robot's previous one."""
         self._ends[robot] = data.get('ends', {})
+
+    def has_heard(self, robots: Iterable[RobotId]) -> bool:
+        """Whether each of some robots has told a forecast."""
+        return self._ends.keys() >= set(robots)
 
     def of(self, task: Task) -> float | None:
         """[s] team time at which a task should end; None if nobody can say.
