@@ -16,7 +16,7 @@ from muster.api.pager import Pager
 from muster.cli.main import cli
 from muster.client import Client
 from muster.client.incidents import incidents_of, place_of
-from muster.client.team_state import alert_of
+from muster.client.team_state import TeamState, alert_of
 from muster.client.transport import Alert
 from muster.core.alerts import Cause, Condition, Episode, Facts, OpenAlert, Subject, alert_id
 from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
@@ -410,3 +410,18 @@ def test_robots_that_wait_for_a_person_at_one_place_are_one_incident(apart_m, co
 def test_a_jump_of_the_pose_under_a_stop_is_one_incident():
     (found,) = incidents([alert('drifted', 'r1'), alert('pose_doubted', 'r1')], known(team()))
     assert found.cause == 'pose_doubted'
+
+
+def test_a_team_has_no_leader_until_one_is_heard_even_if_the_last_robot_is_switched_off():
+    clock = [0.0]
+    state = TeamState(lambda: clock[0])
+    state.hear_team(team(), 0.0)
+    clock[0], shown = 20.0, []
+    for kind in ('alert_raised', 'alert_cleared'):
+        data = {'code': 'no_leader', 'level': 1}
+        state._alerts.hear(Record(at=20.0, steady=20.0, kind=kind, robot='r1', data=data))
+        shown += incidents_of(state)
+    assert [one.id for one in shown] == ['no_leader:team'] * 2
+    assert shown[1].is_stale
+    state.hear_team(team(), 21.0)
+    assert incidents_of(state) == ()

@@ -176,9 +176,13 @@ def incidents_of(
     found = (
         _incident(key, group, state, places)
         for key, group in groups.items()
-        if any(one.alert or (one.cause in AT_ONCE and not one.is_doubted) for one in group)
+        if any(map(_makes_incident, group))
     )
     return tuple(sorted(found, key=lambda x: (PRIORITIES.index(x.priority), x.since, x.id)))
+
+
+def _makes_incident(sign: _Sign) -> bool:
+    return bool(sign.alert) or (sign.cause in (*AT_ONCE, NO_LEADER) and not sign.is_doubted)
 
 
 def _silent(alerts: Iterable[Alert], state: TeamState) -> set[RobotId]:
@@ -232,6 +236,9 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     for cause, holds in of_team.items():
         if holds or _OPERATIONS[cause] in operations:
             yield _Sign(cause, TEAM.name, TEAM.kind, is_ending=not holds)
+    # The alert ends with the robot that has raised it, but only a leader ends its cause.
+    if state.has_lost_leader and all(one.code != NO_LEADER for one in alerts):
+        yield _Sign(NO_LEADER, TEAM.name, TEAM.kind)
 
 
 def _requests(
@@ -442,7 +449,7 @@ def _next_step(root: _Sign, own: Sequence[Alert]) -> tuple[str, tuple[Remedy, ..
         return _kind_of_sign(root).step, root.request.remedies
     if root.cause in _OPERATIONS:
         remedies = (remedy_for(_OPERATIONS[root.cause], root.subject),)
-    return _kind_of(root.cause).step or _advice(own), remedies
+    return _kind_of(root.cause).step or _advice(own, root.cause), remedies
 
 
 def _after_return(
@@ -465,12 +472,12 @@ def _after_return(
     )
 
 
-def _advice(alerts: Sequence[Alert]) -> str:
+def _advice(alerts: Sequence[Alert], cause: str) -> str:
     """Return the advice of an alert, or else that of the catalogue."""
-    for one in alerts:
-        row = TEAM_ALERTS.get(one.code) or MEMBER_ALERTS.get(one.code)
+    for code, own in [(one.code, one.advice) for one in alerts] or [(cause, '')]:
+        row = TEAM_ALERTS.get(code) or MEMBER_ALERTS.get(code)
         general = re.sub(r'\[(.*?)\]\(.*?\)', r'\1', row.remedy) if row else ''
-        if advice := one.advice or general:
+        if advice := own or general:
             return advice[0].upper() + advice[1:]
     return 'Go there, and remove the cause that it names'
 

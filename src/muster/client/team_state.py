@@ -21,7 +21,7 @@ from muster.client.active_alerts import ActiveAlerts
 from muster.client.freshness import CURRENT_S, UNKNOWN, Freshness
 from muster.client.squads import with_crews, with_robots
 from muster.client.transport import Alert, Status
-from muster.core.alerts import OF_THE_LEADER, TEAM, Cause, OpenAlert, Subject
+from muster.core.alerts import NO_LEADER, OF_THE_LEADER, SHUT_DOWN, TEAM, Cause, OpenAlert, Subject
 from muster.core.coordinator.base.views import Controls, RobotSummary, RobotView, TeamView
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.ledger.loads.table import LoadRecord
@@ -38,7 +38,7 @@ from muster.core.types import (
     ScheduleStatus,
     TaskId,
 )
-from muster.invariants.record import ALERT_CLEARED, Record
+from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 
 Position: TypeAlias = tuple[int, int]
 """A term, and an index in the ledger."""
@@ -96,6 +96,8 @@ class TeamState:
         """That robots have raised and not ended, by robot and code."""
         self.alert_ends: dict[RobotId, dict[str, float]] = {}
         """[s] team time at which each robot last ended an alert, by code."""
+        self.has_lost_leader = False
+        """A robot has reported that while no leader was heard, and none has been since."""
         self.last_requests: dict[RobotId, HelpRequest] = {}
         """Each robot's newest request for help, also if it has been answered."""
         self._boards: dict[GroupId, TeamView] = {}
@@ -285,6 +287,7 @@ class TeamState:
         if (top := self._boards.get('')) is not None:
             self.team = with_robots(top, self._boards)
             self._sort_out_members(self.team)
+        self.has_lost_leader &= not self.is_led
         return True
 
     def hear_controls(self, controls: Controls, version: Position) -> None:
@@ -395,6 +398,8 @@ class TeamState:
     def _tell(self, record: Record) -> None:
         if record.kind == ALERT_CLEARED:
             self.alert_ends.setdefault(record.robot, {})[record.data['code']] = self.now
+        elif record.kind == ALERT_RAISED and record.data['code'] in (NO_LEADER, SHUT_DOWN):
+            self.has_lost_leader = record.data['code'] == NO_LEADER and not self.is_led
         for listener in self._listeners:
             listener(record)
 

@@ -259,6 +259,16 @@ def test_a_silent_vehicle_is_blamed_for_blocking_only_if_the_broker_runs(fault):
     assert yard.task('walk').state is TaskState.PENDING
 
 
+def test_the_return_of_the_broker_leaves_no_alert_that_tasks_wait_for_a_vehicle():
+    yard = Yard({'cart': {'silent_s': 5}}, [BrokerOutage(4.0, 60.0)], seconds=70, robots=1)
+    yard.submit(12, 'drive', 'go_to', 'sw', robot='cart')
+    yard.limit_waits(False)
+    seen = [note(yard, at, lambda: {x.code for x in yard.ledger.alerts}) for at in range(60, 70)]
+    assert not yard.run().violation
+    assert seen[0] == [{'broker_unreachable'}]
+    assert not any('tasks_blocked' in codes for (codes,) in seen)
+
+
 def test_a_broken_vehicle_gives_back_a_task_unless_it_has_the_load():
     for at, finisher in ((4.5, 'spare'), (14.0, 'cart')):
         yard = Yard(TWO, [VehicleTrouble(at, 40.0, 'cart', 'error')], seconds=110)

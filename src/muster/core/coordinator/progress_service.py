@@ -114,6 +114,7 @@ class ProgressService:
         lines += self._tasks.lines(config, ledger, robots, now.work, now.node)
         if not has_broker:  # That has its own alert, and no vehicle is to blame for its silence.
             lines = [one for one in lines if one.subject.kind != 'vehicle']
+            self._tasks.forget('vehicle')
         lines = [_with_steps(one, ledger) for one in lines]
         if ledger.duty.shutdown is None:
             lines += self._stations.lines(

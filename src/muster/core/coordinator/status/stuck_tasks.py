@@ -101,6 +101,10 @@ class StuckTasks:
             self._causes = {k: x for k, x in self._causes.items() if now - x.seen_at < LINGERS_S}
         return [one.line for _, one in sorted(self._causes.items()) if now >= one.due_at]
 
+    def forget(self, kind: str) -> None:
+        """Drop the causes with one kind of subject, so that their time counts anew."""
+        self._causes = {k: x for k, x in self._causes.items() if x.line.subject.kind != kind}
+
     def _next(self, ledger: Ledger) -> list[TaskId]:
         some = list(itertools.islice(self._queue, TASKS_PER_LOOK))
         if len(some) < TASKS_PER_LOOK:
