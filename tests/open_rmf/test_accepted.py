@@ -32,17 +32,14 @@ A, B, C = 'pick_north', 'shelf_a_north', 'south_east'
 def accepted(text: str, **skills: SkillProfile) -> TaskSpec:
     """The task that a team ends up with."""
     config, desk = replace(CONFIG, skills={**CONFIG.skills, **skills}), ApiDesk()
-    request, ids = desk.hear('r', text, FLEET), []
-    while request is not None:
-        assert isinstance(request, Submit)
-        ids.append(request.request_id)
-        spec = request.spec
-        reason = flaw_in_form(request) or reason_to_refuse(request, config, Ledger(), (), NOW)
-        request = desk.answered(Response(ids[-1], not reason, 'task_0001', reason))
+    limits = {kind: one.max_stops for kind, one in config.skills.items()}
+    request = desk.hear('r', text, replace(FLEET, limits=limits))
+    assert isinstance(request, Submit)
+    reason = flaw_in_form(request) or reason_to_refuse(request, config, Ledger(), (), NOW)
+    desk.answered(Response(request.request_id, not reason, 'task_0001', reason))
     ((_, answer),) = desk.outbox
     assert json.loads(answer)['success'], answer
-    assert len(set(ids)) == len(ids)
-    return spec
+    return request.spec
 
 
 def steps(spec: TaskSpec) -> list[str]:

@@ -15,7 +15,7 @@ a bare id gets no answer.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Any
 
 import msgspec
@@ -38,7 +38,6 @@ REMEMBERED = 1000
 class _Open:
     request: Request
     rmf_id: RequestId
-    text: str
     fleet: Fleet
 
 
@@ -59,21 +58,22 @@ class ApiDesk:
             return None
         if any(one.rmf_id == request_id for one in self._open.values()):
             return None
-        return self._translate(f'{SENDER}{request_id}', request_id, text, fleet)
+        try:
+            request = request_of(f'{SENDER}{request_id}', text, fleet)
+        except RequestError as error:
+            self._settle(request_id, _failure(error.fault, str(error)))
+            return None
+        if request is not None:
+            self._open[request.request_id] = _Open(request, request_id, fleet)
+        return request
 
-    def answered(self, response: Response) -> Request | None:
-        """Take the team's answer. If it refuses only the form of a task, return another form."""
+    def answered(self, response: Response) -> None:
+        """Take the team's answer."""
         one = self._open.pop(response.request_id, None)
         if one is None:
-            return None
+            return
         request, fleet = one.request, one.fleet
         if not response.accepted:
-            limits = fleet.limits.after(response.reason)
-            if isinstance(request, Submit) and limits != fleet.limits:
-                # The team remembers a refusal under its id. The next id follows from it, so a
-                # repeated request takes the same path, and makes no second task.
-                fleet = replace(fleet, limits=limits)
-                return self._translate(f'{request.request_id}+', one.rmf_id, one.text, fleet)
             answer = _failure(Fault.REFUSED, response.reason)
         elif isinstance(request, Submit):
             task = Task(
@@ -88,7 +88,6 @@ class ApiDesk:
         else:
             answer = {'success': True}
         self._settle(one.rmf_id, answer)
-        return None
 
     def unanswered(self, request_id: RequestId) -> None:
         """The team has not answered in time. That is passed on, but not remembered: asking again
@@ -98,18 +97,6 @@ class ApiDesk:
             'the team has not answered: it may or may not have been done. Asking again with '
             'the same request_id does not do it twice',
         )
-
-    def _translate(
-        self, request_id: RequestId, rmf_id: RequestId, text: str, fleet: Fleet
-    ) -> Request | None:
-        try:
-            request = request_of(request_id, text, fleet)
-        except RequestError as error:
-            self._settle(rmf_id, _failure(error.fault, str(error)))
-            return None
-        if request is not None:
-            self._open[request_id] = _Open(request, rmf_id, text, fleet)
-        return request
 
     def turn_away(self, request_id: RequestId, why: str) -> None:
         """Answer that it cannot be told now; the next time it may."""

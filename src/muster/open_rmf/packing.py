@@ -1,17 +1,14 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Packs the steps of a job into a plain task or a mission, within the team's limits.
-
-The adapter has no team file. It learns the limits from the team's refusals, and asks again.
-"""
+"""Packs the steps of a job into a plain task or a mission, within the team's limits."""
 
 from __future__ import annotations
 
 import math
-import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
+from typing import TypeAlias
 
 import msgspec
 
@@ -19,22 +16,8 @@ from muster.core.coordinator.requests.job_checks import MOST_STEPS
 from muster.core.types import CONFIRM, Step
 from muster.open_rmf.work import GO, USUAL_STOPS, Job, Work
 
-_TOO_MANY_STOPS = re.compile(r'stops: (\S+) takes \d+ to (\d+), not (\d+)$')
-
-
-@dataclass(frozen=True)
-class Limits:
-    """What a team has turned out not to take."""
-
-    most_stops: Mapping[str, int] = field(default_factory=dict)
-    """By skill."""
-
-    def after(self, reason: str) -> Limits:
-        """With what a refusal teaches; equal to these if it is not about the form of a task."""
-        found = _TOO_MANY_STOPS.search(reason)
-        if found is None or int(found[3]) <= int(found[2]):
-            return self
-        return replace(self, most_stops={**self.most_stops, found[1]: int(found[2])})
+Limits: TypeAlias = Mapping[str, int]
+"""The most stops that each skill of a team takes."""
 
 
 def plain_work(job: Job, limits: Limits) -> Work | None:
@@ -44,7 +27,8 @@ def plain_work(job: Job, limits: Limits) -> Work | None:
     is_uniform = all(replace(step, stops=()) == replace(first, stops=()) for step in job.steps)
     needs_steps = job.on_cancel or first.kind == CONFIRM or (first.kind == GO and first.parameters)
     can_join = len(job.steps) == 1 or (is_uniform and len(whole.stops) == len(job.steps))
-    most = limits.most_stops.get(first.kind, USUAL_STOPS if first.kind == GO else len(first.stops))
+    most = USUAL_STOPS if first.kind == GO else len(first.stops)
+    most = min(most, limits.get(first.kind, most))
     return whole if can_join and not needs_steps and len(whole.stops) <= most else None
 
 
@@ -53,7 +37,7 @@ def mission_steps(works: Sequence[Work], limits: Limits) -> tuple[Step, ...]:
     where there would be too many."""
     walks = sum(_is_walk(work) for work in works)
     share = math.ceil(walks / max(MOST_STEPS - (len(works) - walks), 1))
-    share = min(share, limits.most_stops.get(GO, USUAL_STOPS))
+    share = min(share, USUAL_STOPS, limits.get(GO, share))
     packed: list[Work] = []
     for work in _placed(works, limits):
         if packed and _is_walk(work) and _is_walk(packed[-1]) and len(packed[-1].stops) < share:
@@ -73,7 +57,7 @@ def mission_steps(works: Sequence[Work], limits: Limits) -> tuple[Step, ...]:
 def _placed(works: Sequence[Work], limits: Limits) -> Iterator[Work]:
     """A skill that takes no stop gets a walk before it."""
     for work in works:
-        if work.stops and (work.kind == CONFIRM or limits.most_stops.get(work.kind) == 0):
+        if work.stops and (work.kind == CONFIRM or limits.get(work.kind) == 0):
             yield Work(GO, work.stops)
             work = replace(work, stops=())
         yield work

@@ -74,7 +74,7 @@ class Fleet:
     """What each robot is capable of."""
     is_alone: bool = True
     """Nobody else answers RMF's requests."""
-    limits: Limits = field(default_factory=Limits)
+    limits: Limits = field(default_factory=dict)
 
     @property
     def prefix(self) -> str:

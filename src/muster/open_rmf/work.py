@@ -29,7 +29,7 @@ CARRY = 'carry_parcel'
 ZONE = 'zone'
 """The parameter in which RMF repeats the place of a cleaning task."""
 USUAL_STOPS = 8
-"""Of one `go_to`, until the team says that it takes fewer."""
+"""Of one `go_to`, unless the team takes fewer."""
 MOST_STOPS = MOST_STEPS * USUAL_STOPS
 PLACEHOLDER_MS = 60_000
 """The estimate that RMF's scripts give for every action. It says nothing about the work."""

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -14,11 +15,20 @@ from typing import Any, Protocol
 import msgspec
 
 from muster.client.identity import new_request_id
-from muster.client.jobs.link import Link
+from muster.client.jobs.link import Job, Link
 from muster.core.ledger.task import Task
-from muster.core.types import Request, RequestId, Response, SetEvacuation, Severity, TaskId
+from muster.core.types import (
+    MusterError,
+    Request,
+    RequestId,
+    Response,
+    SetEvacuation,
+    Severity,
+    TaskId,
+)
 from muster.invariants.record import Record
 from muster.open_rmf.desk import PATIENCE_S, ApiDesk
+from muster.open_rmf.packing import Limits
 from muster.open_rmf.requests import Fleet, is_addressed
 from muster.open_rmf.states import fleet_state, task_log, task_state
 from muster.rmf_adapter.topics import FLEET_UPDATE, TASK_LOG, TASK_UPDATE, ApiRequest, RmfTopics
@@ -82,6 +92,8 @@ class FleetAdapter:
 
     def connected(self, link: Link) -> None:
         self._link, self._told, self._tasks = link, None, ()
+        self._limits: Limits | None = None
+        self._reading = self._read_limits(link)
         link.observer.hear_records(self._log)
 
     def turn(self, link: Link) -> None:
@@ -91,6 +103,7 @@ class FleetAdapter:
             self._name = self._terms.fleet or team.team
         is_led = link.observer.tasks_are_current and link.has_heard_all
         if is_led:
+            next(self._reading)
             self._tell_of_tasks()
             if now - self._looked_at >= FLEET_S:
                 self._looked_at = now
@@ -100,6 +113,16 @@ class FleetAdapter:
     def not_found(self, reason: str) -> None:
         self._answer(time.monotonic(), is_led=False)
 
+    def _read_limits(self, link: Link) -> Job[None]:
+        """Read the skills of each leader, since the adapter has no team file."""
+        read_in = -1
+        while True:
+            if (team := link.observer.team) is not None and team.term != read_in:
+                with contextlib.suppress(MusterError):  # The next turn tries again.
+                    skills = (yield from link.site()).skills
+                    self._limits, read_in = {x.kind: x.max_stops for x in skills}, team.term
+            yield
+
     def _answer(self, now: float, is_led: bool) -> None:
         self._listen()
         self._pass_on_emergency(is_led)
@@ -108,7 +131,7 @@ class FleetAdapter:
             if one.stale_s:
                 why = f'by its stamp it was sent {one.stale_s:.0f} s ago, so it is not taken now'
                 self._turn_away(one, f"{why}; set the sender's clock, and send it again")
-            elif is_led:
+            elif is_led and self._limits is not None:
                 self._send(self._desk.hear(one.request_id, one.text, self._fleet(one)))
             elif now - one.at < PATIENCE_S:  # It waits for a leader as long as its sender does.
                 self._topics.heard.append(one)
@@ -120,7 +143,7 @@ class FleetAdapter:
             if response is None:
                 self._desk.unanswered(request_id)
             else:
-                self._send(self._desk.answered(response))
+                self._desk.answered(response)
         while self._desk.outbox:
             self._topics.respond(*self._desk.outbox.pop(0))
 
@@ -158,6 +181,7 @@ class FleetAdapter:
             robots={
                 name: robot.capabilities for name, robot in self._link.observer.robots.items()
             },
+            limits=self._limits or {},
         )
 
     def _tell_of_tasks(self) -> None:
