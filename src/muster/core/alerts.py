@@ -73,6 +73,8 @@ class Facts(msgspec.Struct, frozen=True):
     near: str = ''
     """The place that the text names."""
     is_jam: bool = False
+    refusing: tuple[RobotId, ...] = ()
+    """The robots whose refusals of a task the text quotes."""
 
 
 class Cause(msgspec.Struct, frozen=True):

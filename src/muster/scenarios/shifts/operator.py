@@ -12,11 +12,11 @@ from __future__ import annotations
 
 import random
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 
 from muster.client.incidents import incidents_of
-from muster.core.alerts import TEAM, Cause, Condition
+from muster.core.alerts import OF_THE_LEADER, TEAM, Cause, Condition, Facts
 from muster.core.progress.alerts import (
     DEAD_SPOT,
     KEEPS_FAILING,
@@ -25,8 +25,9 @@ from muster.core.progress.alerts import (
     STATION_BLOCKED,
 )
 from muster.core.remedies import Remedy
-from muster.core.stations import OUT_OF_SERVICE
+from muster.core.stations import OUT_OF_SERVICE, members_of
 from muster.core.types import RobotId, separation
+from muster.core.waits import WaitKind
 from muster.scenarios.shifts.crew import Crew
 from muster.scenarios.virtual.link import VirtualLink
 
@@ -91,38 +92,55 @@ class Operator:
                 self._crew.rejoin(robot)
                 continue
             causes = observer.told[robot, code].causes
-            words = set(re.findall(r'\w+', alert.detail))
+            names = self._names_in(robot, code)
             remedies = self._offered(observer.remedies(robot, code))
-            words = set() if code == 'stray_load' else words  # It asks for no repair.
             carried = {x.arguments['robot'] for x in remedies if x.operation == 'clear_floor'}
             for name in self._run.robots:
-                if name in words and name not in carried:
+                if name in names and name not in carried:
                     self._crew.repair(name)
-            for name in sorted(words & self._run.ledger.vehicles.keys()):
+            for name in sorted(names & self._run.ledger.vehicles.keys()):
                 self._crew.see_to(name, unloads=code == 'vehicle_loaded')
                 if code == 'floor_blocked' and any(map(_is_parked, causes)):
                     self._crew.tow_home(name)
             if code == DEAD_SPOT:
-                self._crew.mend_coverage(words)
+                self._crew.mend_coverage(names)
             elif code == 'battery_low':
                 self._swap_battery(robot)
             elif code == STATION_BLOCKED:
-                self._empty_stations(words)
+                self._empty_stations(names)
                 if any(TEAM.name in one.involved for one in causes):
                     self._crew.ask('release_estop', lambda _: self._crew.client.release_estop())
             elif code == OUTCOME_UNKNOWN:
                 remedies = tuple(one for one in remedies if one.arguments['outcome'] == 'repeat')
             elif code == 'person_unseen' and self._has_somebody_near(robot):
                 remedies = ()  # Its remedy states that nobody is there.
-            self._crew.clear_crates(words)
-            self._crew.repair_building(words)
+            self._crew.clear_crates(names)
+            self._crew.repair_building(names)
             is_in_the_way = code in ('tasks_blocked', 'robot_stuck')
             areas = self._crew.areas if is_in_the_way else {*self._crew.spills}
-            for area in sorted(words & areas - {one.name for one in self._run.terrain.marks}):
+            for area in sorted(names & areas - {one.name for one in self._run.terrain.marks}):
                 self._crew.wipe_up(area)
             # Cancelling a task that keeps failing would hide that it is never done.
             for remedy in remedies if code not in (KEEPS_FAILING, KEEPS_RESTARTING) else ():
                 self._follow(remedy)
+
+    def _names_in(self, robot: RobotId, code: str) -> set[str]:
+        """Return the robots, places and things to which an alert sends the operator."""
+        if code == 'stray_load':  # It asks for no repair.
+            return set()
+        told, names = self._link.observer.told[robot, code], set[str]()
+        if code == 'caught_in_area':
+            names.add(robot)
+        for cause in told.causes:
+            names.update(_named_by(cause, code))
+            if code in OF_THE_LEADER or cause.subject.name != robot:
+                names.add(cause.subject.name)
+            if cause.where is not None:
+                names.add(self._run.robots[robot].config.roadmap.name_near(cause.where))
+            if cause.subject.kind == 'station':
+                stations = self._run.ledger.station_configs()
+                names.update(list(members_of(cause.subject.name, stations))[:1])
+        return names - {''}
 
     def _offered(self, remedies: tuple[Remedy, ...]) -> tuple[Remedy, ...]:
         """Replace the remedies that have not helped by those of their incidents."""
@@ -190,6 +208,18 @@ class Operator:
 
     def _prefers_to_carry(self, robot: RobotId) -> bool:
         return robot in self._crew.in_workshop or self._rng.random() < 0.5
+
+
+def _named_by(cause: Cause, code: str) -> Iterator[str]:
+    """Yield the names that a cause states besides its subject."""
+    facts = cause.facts or Facts()
+    yield from (facts.near, *cause.involved, *facts.refusing)
+    if cause.subject.kind == 'lane':
+        yield from (str(x) for one in cause.remedies for x in one.arguments.values())
+    if facts.wait and facts.condition is Condition.WAITING:
+        yield from re.findall(r'\w+', facts.wait.blocked_by)  # It may join several names.
+    if code == DEAD_SPOT or (facts.wait and facts.wait.kind is WaitKind.CONFIRMATION):
+        yield facts.robot
 
 
 def _is_parked(cause: Cause) -> bool:

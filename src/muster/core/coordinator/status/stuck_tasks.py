@@ -242,9 +242,10 @@ def _of_robots(
         line = _about_task(task, f'{task.id} needs {task.spec.robot}, which has left the team')
         yield replace(line, involved=(task.spec.robot,)), config.recovery.other.alert_s
     elif is_untaken:
-        whys = '; '.join(f'{x} {why}' for x, why in list(explanation.refusals.items())[:4])
+        refusals = dict(list(explanation.refusals.items())[:4])
+        whys = '; '.join(f'{x} {why}' for x, why in refusals.items())
         what = f'no robot takes {task.id}: {whys or "none of them bids"}'
-        facts = Facts(wait=Wait(WaitKind.ROBOT, detail=whys))
+        facts = Facts(wait=Wait(WaitKind.ROBOT, detail=whys), refusing=tuple(refusals))
         yield replace(_about_task(task, what), facts=facts), UNTAKEN_S
 
 
