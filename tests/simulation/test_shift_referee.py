@@ -11,6 +11,7 @@ import pytest
 from msgspec.structs import replace
 from tests.simulation.small_shifts import fall, fall_in_the_door, in_the_rooms, order, request
 
+from muster.client.team_state import TeamState
 from muster.core.alerts import Cause, Condition, Facts, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.execution.waiting import Waiting
@@ -209,6 +210,12 @@ def test_a_leader_that_raises_no_alert_breaks_i16(monkeypatch):
     tick = ProgressService.tick
     monkeypatch.setattr(ProgressService, 'tick', lambda *given: tick(*given).clear() or [])
     assert run_shift(fall_in_the_door(5.0)).violation.startswith('I16')
+
+
+def test_a_client_that_shows_old_reports_as_current_breaks_i25(monkeypatch):
+    monkeypatch.setattr(TeamState, 'hears', lambda state, robot: robot in state.robots)
+    off = Event(2.0, Happening.FAILURE, {'robot': 'r2', 'failure': 'power_loss'})
+    assert run_shift(in_the_rooms(off, operator_s=20.0)).violation.startswith('I25')
 
 
 def test_a_robot_that_states_no_cause_breaks_i16(monkeypatch):
