@@ -1,11 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
+import msgspec
 import pytest
 from msgspec.structs import replace
 
 from muster.core.types import ConfigurationError
 from muster.invariants.progress import ProgressBounds, check_progress
+from muster.invariants.record import read_history
 
 from .story import Story
 
@@ -151,7 +153,7 @@ def test_a_wait_is_timed_by_the_slower_clock(rate, waits_s, holds):
 )
 def test_a_task_may_wait_while_a_robot_truly_lies_in_its_way(seen, blocker, awarded_at, holds):
     story = team().submitted(1, 't1', 'r1').awarded(1, 't1', 'a')
-    story.note(2, 'fault_injected', subject='c', detail=f'dv 4.61 m/s, {seen}')
+    story.note(2, 'fault_injected', subject='c', data={'has_fallen': seen == 'fell'})
     why = f'{blocker} blocks the way to it: it has fallen'
     story.event(9, 'task_released', 'a', task_id='t1', attempt=1, detail=why)
     story.event(30, 'robot_fit', 'c').awarded(awarded_at, 't1', 'c', attempt=2).done(40, 't1')
@@ -171,8 +173,30 @@ def test_a_task_may_wait_behind_a_robot_while_that_is_truly_cut_off(
     failure, blocker, awarded_at, holds
 ):
     fault = {'failure': failure, 'has_bitten': True, 'duration_s': 28}
-    story = team().note(2, 'fault_injected', subject='c', detail='c | a, b', data=fault)
+    story = team().note(2, 'fault_injected', subject='c', data=fault)
     refusals = {'t1': {'a': f'{blocker} blocks the way to it: it is silent'}}
     story.submitted(9, 't1', 'r1').event(9, 'auction_closed', 'a', data={'refusals': refusals})
     story.event(30, 'robot_joined', 'c').awarded(awarded_at, 't1', 'c').done(40, 't1')
     assert check_progress(finish(story), BOUNDS).holds == holds
+
+
+@pytest.mark.parametrize(
+    ('failure', 'detail', 'holds'),
+    [
+        ('push', 'dv 4.61 m/s, fell', True),
+        ('push', 'dv 0.41 m/s, kept its feet', False),
+        ('partition', 'b, c | a', True),
+        ('partition', 'b | a, c', False),
+    ],
+)
+def test_the_faults_in_a_log_of_release_0_7_excuse_the_same_waits(
+    tmp_path, failure, detail, holds
+):
+    fault, hit = {'failure': failure, 'has_bitten': True}, 'c' if failure == 'push' else 'b'
+    story = team().note(2, 'fault_injected', subject=hit, detail=detail, data=fault)
+    refusals = {'t1': {'a': 'c blocks the way to it: it is silent'}}
+    story.submitted(9, 't1', 'r1').event(9, 'auction_closed', 'a', data={'refusals': refusals})
+    story.awarded(31, 't1', 'a').done(40, 't1')
+    file = tmp_path / 'events.jsonl'
+    file.write_bytes(msgspec.json.Encoder().encode_lines(finish(story)))
+    assert check_progress(read_history(file), BOUNDS).holds == holds

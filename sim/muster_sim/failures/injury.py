@@ -19,7 +19,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
-from muster.runtime.faults.failures import FAILURES, Failure, Lasts, severity_of
+from muster.runtime.faults.failures import FAILURES, FELL, Failure, Lasts, severity_of
 from muster_sim.bodies.battery import Batteries
 from muster_sim.bodies.computers import Computers
 from muster_sim.bodies.humanoids import Humanoids
@@ -126,6 +126,6 @@ class Injury(abc.ABC):
             return None
         detail, evidence = self.proof()
         if self.needs_balance:
-            detail += ', fell' if has_fallen else ', kept its feet'
+            detail += FELL if has_fallen else ', kept its feet'
         evidence = {**evidence, 'has_fallen': float(has_fallen)}
         return Verdict(True, bool(self.has_bitten), detail, evidence)

@@ -20,6 +20,15 @@ import msgspec
 LANE_MARK = '~'
 """Stands between the two places of a lane in `Wait.blocked_by`."""
 
+BLOCKS_THE_WAY = ' blocks the way to it'
+"""Follows the blocker's name in a refusal. Bids and ledgers hold only that sentence."""
+
+
+def blocker_in(refusal: str) -> str:
+    """Return the robot or thing for which a task was refused or given back; empty if none."""
+    name, found, _ = refusal.partition(BLOCKS_THE_WAY)
+    return name if found else ''
+
 
 class WaitKind(str, enum.Enum):
     """What is waited for. The values are stored and sent, so never change one."""

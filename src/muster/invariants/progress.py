@@ -23,6 +23,7 @@ from collections.abc import Callable, Hashable, Iterable
 from dataclasses import dataclass, field
 
 from muster.core.types import ConfigurationError, RobotId, TaskId
+from muster.core.waits import blocker_in
 from muster.core.work_clock import WorkClock
 from muster.invariants.record import (
     FAULT_INJECTED,
@@ -265,7 +266,7 @@ class _Replay:
                 self._note_blocker(task_id, reason, record.at)
 
     def _note_blocker(self, task_id: TaskId, reason: str, node_time: float) -> None:
-        robot = reason.partition(' blocks the way')[0]
+        robot = blocker_in(reason)
         if task_id in self._waits and self._team.is_down(robot, node_time):
             self._waits[task_id].blocker = robot
 
@@ -274,11 +275,10 @@ class _Replay:
 
     def _hit(self, record: Record) -> None:
         self._team.has_dead_spot |= record.data.get('failure') == 'dead_spot'
-        if record.detail.endswith(', fell'):
+        if record.data.get('has_fallen'):
             self._team.down_until[record.subject] = math.inf
         elif record.data.get('has_bitten') and record.data.get('failure') in IMMOBILISING:
-            side, is_split, _ = record.detail.partition(' | ')
-            for robot in side.split(', ') if is_split else (record.subject,):
+            for robot in (record.subject, *record.data.get('companions', ())):
                 self._team.down_until[robot] = record.at + (
                     record.data.get('duration_s') or math.inf
                 )

@@ -68,7 +68,8 @@ REQUEST_PLAYED = 'request_played'
 REQUEST_ANSWERED = 'request_answered'
 """task_id, detail = reason; data: request_id, operation, accepted, answered_by."""
 FAULT_INJECTED = 'fault_injected'
-"""subject = robot, detail = what was measured; data: failure, accepted, has_bitten."""
+"""subject = robot, detail = what was measured; data: failure, accepted, has_bitten,
+has_fallen, companions."""
 ALERT_RAISED = 'alert_raised'
 ALERT_CLEARED = 'alert_cleared'
 SEPARATION_MEASURED = 'separation_measured'
@@ -168,7 +169,7 @@ def stream_history(path: Path) -> Iterator[Record]:
                 if not line.endswith(_LINE_END):
                     formats.EVENT_LOG.check(formats.version_of(line), f'{path}: line {number}')
                 try:
-                    yield _decoder.decode(line)
+                    yield _with_facts(_decoder.decode(line))
                 except UNREADABLE as error:
                     if not line.endswith(b'\n') and next(lines, None) is None:
                         return
@@ -177,6 +178,16 @@ def stream_history(path: Path) -> Iterator[Record]:
                     ) from error
     except OSError as error:
         raise ConfigurationError(f'{path}: cannot be read ({error.strerror})') from error
+
+
+def _with_facts(record: Record) -> Record:
+    """Releases up to 0.7.0 stored a fall, and the side of a partition, only in a fault's text."""
+    if record.kind != FAULT_INJECTED or 'has_fallen' in record.data:
+        return record
+    side, is_split, _ = record.detail.partition(' | ')
+    companions = [x for x in side.split(', ') if is_split and x != record.subject]
+    facts = {'has_fallen': record.detail.endswith(', fell'), 'companions': companions}
+    return msgspec.structs.replace(record, data=record.data | facts)
 
 
 def ledger_of(history: Iterable[Record]) -> dict[TaskId, LedgerTask]:

@@ -32,6 +32,6 @@ def _still_stopped(team: Client, _: str) -> str:
         robots = team.status().robots
     except MusterError:
         return ''  # The team has resumed all the same.
-    stopped = sorted(name for name, one in robots.items() if STOPPED in one.unfit_reason)
+    stopped = sorted(name for name, one in robots.items() if one.unfit_reason == STOPPED)
     remedy = f'`muster estop {" ".join(stopped)} --release` releases them'
     return f', but these robots are still stopped: {", ".join(stopped)}; {remedy}' * bool(stopped)

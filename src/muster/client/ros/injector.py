@@ -21,7 +21,7 @@ from rclpy.node import Node
 
 from muster.ros.base.names import of_team
 from muster.ros.base.steady_timer import WakeTimer
-from muster.runtime.faults.failures import Failure, parameters_of
+from muster.runtime.faults.failures import FELL, Failure, parameters_of
 
 PROBE_S = 0.25
 """[s] between empty requests."""
@@ -36,6 +36,7 @@ class Bite:
     accepted: bool
     has_bitten: bool
     detail: str
+    has_fallen: bool = False
 
 
 @dataclass(frozen=True)
@@ -96,4 +97,5 @@ class Injector:
 
 
 def _bite_of(answer: InjectFailure.Response) -> Bite:
-    return Bite(bool(answer.accepted), bool(answer.has_bitten), str(answer.detail))
+    detail = str(answer.detail)
+    return Bite(bool(answer.accepted), bool(answer.has_bitten), detail, detail.endswith(FELL))

@@ -28,7 +28,7 @@ from muster.core.progress.barriers import barrier_on
 from muster.core.progress.reach import Reach
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, Stop
-from muster.core.waits import Wait, WaitKind
+from muster.core.waits import BLOCKS_THE_WAY, Wait, WaitKind
 
 _STATES = {
     Immobility.SILENT: 'it is silent',
@@ -52,7 +52,7 @@ def wait_for(obstruction: Obstruction) -> Wait:
 def refusal_for(obstruction: Obstruction) -> str:
     """Why a robot does not bid for a task that an obstruction blocks."""
     state = f': {_STATES[obstruction.cause]}' if obstruction.floor else ''
-    return f'{obstruction.robot} blocks the way to it{state}'
+    return f'{obstruction.robot}{BLOCKS_THE_WAY}{state}'
 
 
 class Obstructions:

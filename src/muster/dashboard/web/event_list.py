@@ -83,7 +83,7 @@ class _Command:
             return True
         if record.kind not in _EFFECTS[self.kind]:
             return False
-        return STOPPED in record.detail or (record.subject or record.robot) in self.robots
+        return _is_due_to_stop(record) or (record.subject or record.robot) in self.robots
 
     def row(self) -> Document:
         names, count = sorted(self.robots), len(self.tasks)
@@ -152,13 +152,18 @@ class EventList:
 
     def _command_of(self, record: Record) -> _Command | None:
         known = next((one for one in reversed(self._commands) if one.covers(record)), None)
-        is_effect = record.kind in _EFFECTS[_STOP] and STOPPED in record.detail
+        is_effect = record.kind in _EFFECTS[_STOP] and _is_due_to_stop(record)
         # A robot that starts under an old stop reports that it is unfit, and nothing else.
         is_first = record.kind in _EFFECTS or (is_effect and record.kind != 'robot_unfit')
         if known is None and is_first:
             known = _Command(_STOP if is_effect else record.kind, record.at, self._rows.add({}))
             self._commands.append(known)
         return known
+
+
+def _is_due_to_stop(record: Record) -> bool:
+    """Events and archives hold a robot's `unfit_reason` only within their detail."""
+    return STOPPED in record.detail
 
 
 def _identity(record: Record) -> Hashable:

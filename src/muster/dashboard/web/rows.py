@@ -46,7 +46,6 @@ from muster.core.waits import Wait
 from muster.dashboard.banners import Banner
 from muster.dashboard.condition import condition
 from muster.dashboard.tables import TOLD_BY_LEADER, said_of, vehicle_trouble, why
-from muster.dashboard.traffic.old_activities import old_wait
 from muster.dashboard.web.merge_patch import Document
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 from muster.ros.base.diagnostics import judge
@@ -156,7 +155,7 @@ def robot_row(state: TeamState, name: str, summary: RobotSummary | None) -> Docu
             **_charge(view.battery),
             'task': view.task_id,
             'activity': view.activity if is_heard else '',
-            **_wait((view.wait or old_wait(view.activity)) if is_heard else None),
+            **_wait(view.wait if is_heard else None),
             'progress': round(view.progress, 2),
             'queue': [one for one in view.schedule if one != view.task_id],
             'is_stopped': state.reports_stop(name),

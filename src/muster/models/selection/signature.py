@@ -18,6 +18,12 @@ BAD_INPUT = 'inputs: '
 """Begins the reason for a request that no model can take."""
 
 
+def input_flaw_in(reason: str) -> str:
+    """Return what is wrong with an input, by the `reason` of an answer; empty if nothing is. The
+    services have no other field for it."""
+    return reason.removeprefix(BAD_INPUT) if reason.startswith(BAD_INPUT) else ''
+
+
 class InputError(ValueError):
     """The models cannot take this input. The caller is at fault, and no model is demoted."""
 

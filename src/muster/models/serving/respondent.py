@@ -26,8 +26,8 @@ from muster.core.types import ConfigurationError
 from muster.models.selection.governor import DEGRADED, UNUSABLE, Change, Governor
 from muster.models.selection.ladder import Ladder
 from muster.models.selection.memory import Memory
-from muster.models.selection.signature import BAD_INPUT as BAD_INPUT
 from muster.models.selection.signature import (
+    BAD_INPUT,
     InputError,
     Signature,
     check_axes,

@@ -35,13 +35,13 @@ import numpy as np
 
 from muster.core.types import ConfigurationError, RobotId
 from muster.models.selection.sharing.counter import Counter, Waiting
-from muster.models.selection.signature import InputError
+from muster.models.selection.signature import BAD_INPUT, InputError
 from muster.models.selection.verdict import Values, is_sound
 from muster.models.serving.ladder_file import LadderFile
 from muster.models.serving.loaded_rungs import LoadedRung
 from muster.models.serving.priority import move_to_background
 from muster.models.serving.profiling import elements
-from muster.models.serving.respondent import BAD_INPUT, Answer, Respondent
+from muster.models.serving.respondent import Answer, Respondent
 
 AT_ONCE = 8
 """Most requests in one batch."""

@@ -24,7 +24,7 @@ from rclpy.node import Node
 
 from muster.core.types import ConfigurationError, RobotId
 from muster.models.selection.delivery import Delivered, Limit, camera_limit
-from muster.models.selection.signature import BAD_INPUT, InputError
+from muster.models.selection.signature import InputError, input_flaw_in
 from muster.models.selection.verdict import Values, is_sound
 from muster.models.serving.ladder_file import RungEntry
 from muster.models.serving.worker_pool import Result
@@ -182,8 +182,8 @@ class CameraFeed:
         answer = result.answer
         if answer is not None and answer.values:
             self._deliver(frame, answer.values[0], answer.rung, '', answer.speed_factor)
-        elif result.reason.startswith(BAD_INPUT):
-            self._finish(self._unusable(result.reason.removeprefix(BAD_INPUT)))
+        elif flaw := input_flaw_in(result.reason):
+            self._finish(self._unusable(flaw))
         else:
             self._finish('')
 

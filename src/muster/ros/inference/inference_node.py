@@ -29,11 +29,11 @@ from muster.core.types import ConfigurationError
 from muster.models.rollout.managed_ladder import ManagedLadder
 from muster.models.selection.governor import Change
 from muster.models.selection.sharing.caller import Terms
-from muster.models.selection.signature import InputError
+from muster.models.selection.signature import BAD_INPUT, InputError, input_flaw_in
 from muster.models.selection.splitting.recipe import read_recipe
 from muster.models.serving.ladder_file import read_ladder
 from muster.models.serving.model_cache import ModelCache
-from muster.models.serving.respondent import BAD_INPUT, Respondent
+from muster.models.serving.respondent import Respondent
 from muster.models.serving.worker_pool import gives_way
 from muster.ros.base import names, qos
 from muster.ros.base.nodes import BaseLifecycleNode
@@ -308,7 +308,7 @@ class InferenceNode(BaseLifecycleNode):
                 )
             exchange = self._share(request.ladder, self._colleagues)
         _, answer = await exchange.answer(request, request.within_s or ELSEWHERE_S)
-        if answer.is_safe and not answer.reason.startswith(BAD_INPUT):
+        if answer.is_safe and not input_flaw_in(answer.reason):
             others = ', '.join(self._colleagues)
             answer.reason = f'no ladder {request.ladder!r} here, and no answer from {others}'
         return answer

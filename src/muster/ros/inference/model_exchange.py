@@ -25,7 +25,7 @@ from muster.core.types import RobotId
 from muster.models.selection.governor import SAFE
 from muster.models.selection.sharing.caller import Caller, Deed, Put, Settled, Terms, Withdraw
 from muster.models.selection.sharing.colleague import Told
-from muster.models.serving.respondent import BAD_INPUT
+from muster.models.selection.signature import input_flaw_in
 from muster.ros.base import names, qos
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import WakeTimer
@@ -175,7 +175,7 @@ class ModelExchange:
             return
         told = None
         # A bad input is bad on every robot.
-        is_refused = response.reason.startswith(BAD_INPUT)
+        is_refused = input_flaw_in(response.reason)
         if is_refused or not (response.reason or response.is_old or response.is_safe):
             told = Told(response.waited_s, response.took_s, response.waiting)
             self._answers[number] = response

@@ -13,7 +13,7 @@ from typing import Any
 from muster_msgs.srv import InferTensors
 
 from muster.execution.policy_link import Range, Reply, Tensors
-from muster.models.selection.signature import BAD_INPUT
+from muster.models.selection.signature import input_flaw_in
 from muster.ros.inference.tensors import from_named, to_named
 from muster.ros.policy.sensors import PolicySensors
 from muster.runtime.files.policy_entry import PolicyEntry
@@ -32,7 +32,7 @@ class ServiceRequest:
             return None
         if response.is_safe or response.is_old:
             reason = response.reason or 'it has no new output'
-            return Reply(reason=reason, is_input_refused=reason.startswith(BAD_INPUT))
+            return Reply(reason=reason, is_input_refused=bool(input_flaw_in(reason)))
         return Reply({one.name: from_named(one) for one in response.outputs})
 
 

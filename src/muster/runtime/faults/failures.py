@@ -80,6 +80,8 @@ class Failure:
 
 
 MEND, DEAD_SPOT, ROAMING = 'mend', 'dead_spot', 'roaming'
+FELL = ', fell'
+"""Ends the `detail` of `InjectFailure`, which has no field for it, if the robot has fallen."""
 ROAMING_PERIOD_S = 60.0
 SENSORS = ('odometry', 'imu', 'joints', 'battery')
 """Those that can fail; the first is the usual one."""

@@ -215,6 +215,8 @@ class Player:
             'failure': fault.failure,
             'accepted': bite.accepted,
             'has_bitten': bite.has_bitten,
+            'has_fallen': bite.has_fallen,
+            'companions': action.companions if fault.failure == 'partition' else (),
             'was_leader': was_leader,
             'severity': fault.severity,
             'duration_s': fault.duration_s,

@@ -45,6 +45,12 @@ from muster.core.waits import Wait, WaitKind
 IN_USE = 'in use'
 """The detail of a wait that another task will end."""
 NOT_THERE = 'without that load'
+_OR = ' or '
+
+
+def obstacles_in(wait: Wait) -> list[str]:
+    """Return the codes of `ClaimTable.obstacle` that the stored wait for a station holds."""
+    return wait.detail.split(_OR)
 
 
 class ClaimTable:
@@ -185,7 +191,7 @@ class ClaimTable:
                     break
                 obstacles.append(obstacle or IN_USE)
             else:
-                detail = IN_USE if IN_USE in obstacles else ' or '.join(sorted(set(obstacles)))
+                detail = IN_USE if IN_USE in obstacles else _OR.join(sorted(set(obstacles)))
                 return Wait(WaitKind.STATION, visit.wanted, detail)
         return tuple(bound)
 

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 import msgspec
 
 from muster.core.ledger.features import Feature
-from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE
+from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, obstacles_in
 from muster.core.ledger.jobs.table import FOR_CHANGE, FOR_START, FOR_TASKS, JobRecord, Ticket
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import LedgerState
@@ -50,7 +50,7 @@ def line_of(task: Task, visits: Sequence[Visit]) -> str:
 
 def depends_on_names(state: LedgerState, visits: Sequence[Visit], wait: Wait) -> bool:
     """Return whether a task for other loads might be spared this wait."""
-    if NOT_THERE in wait.detail:
+    if NOT_THERE in obstacles_in(wait):
         return True
     there = [one for one in visits if one.wanted == wait.blocked_by]
     is_named = any(one.action == 'take' and one.loads for one in there)
