@@ -74,7 +74,7 @@ def serve(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Serve]:
 
 
 @contextmanager
-def team_up(tmp_path: Path, team_file: str) -> Iterator[Serve]:
+def team_up(tmp_path: Path, *arguments: str) -> Iterator[Serve]:
     environment = {
         **os.environ,
         **dict.fromkeys(('XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME'), str(tmp_path)),
@@ -104,7 +104,7 @@ def team_up(tmp_path: Path, team_file: str) -> Iterator[Serve]:
             link = [*MUSTER, 'operators', 'link', '--port', taken]
             yield subprocess.check_output(link, env=environment, text=True).strip()
 
-    with running('up', team_file):
+    with running('up', *arguments):
         yield page_at
 
 
@@ -290,6 +290,36 @@ def test_a_real_fall_is_shown_at_both_sizes_also_under_a_stop(serve: Serve) -> N
         for page in pages:
             expect(page.locator('.banner[data-kind=stop]:not(.unconfirmed)')).to_be_in_viewport()
             expect(page.locator('.banner[data-kind=fall]:not(.stale)')).to_be_in_viewport()
+
+
+@pytest.mark.soak
+def test_the_tote_job_shows_no_incident_at_both_sizes(tmp_path):
+    own = os.environ | dict.fromkeys(('XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME'), str(tmp_path))
+
+    def muster(*words):
+        subprocess.run([*MUSTER, *words], env=own, cwd=tmp_path, check=True)
+
+    muster('init', 'shop', '--job', 'totes')
+    expect.set_options(timeout=PATIENCE_MS)
+    with (
+        team_up(tmp_path, 'shop/team.yaml', '--glide') as serve,
+        open_browser() as browser,
+        serve(0) as address,
+    ):
+        desktop = browser.new_page(viewport={'width': 1280, 'height': 720})
+        desktop.goto(address)
+        expect(desktop.locator('#team-leader')).to_have_text(re.compile('leads'))
+        small = {'viewport': {'width': 390, 'height': 720}}
+        phone = browser.new_page(storage_state=desktop.context.storage_state(), **small)
+        phone.goto(urljoin(address, '/'))
+        muster('station', 'set', 'conveyor', 'ready', '--loads', '["tote_1"]')
+        for _ in range(2):  # The second waits at the empty conveyor for its tote.
+            muster('mission', 'shop/mission.yaml')
+        desktop.wait_for_timeout(45_000)  # Other waits are an incident after 30 s.
+        for page in (desktop, phone):
+            expect(page.locator('.chip', has_text='Done').locator('b')).to_have_text('1')
+            expect(page.locator('.task-row', has_text='0002')).to_be_visible()
+            assert not page.locator('.alert').count()
 
 
 @pytest.mark.soak
