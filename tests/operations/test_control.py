@@ -244,5 +244,8 @@ def test_an_answered_robot_that_may_not_move_no_longer_waits_for_help(
     team.run(3)
     robot = team.client.status().robots['r1']
     assert robot.wait.kind.value == 'pause' and not team.client.help_requests()
+    team.run_until(
+        lambda: any(x.operation == end for one in team.client.alerts() for x in one.remedies), 45
+    )
     team.client.perform(end, **arguments)
     team.run_until(team.client.help_requests, 5)

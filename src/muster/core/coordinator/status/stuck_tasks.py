@@ -163,10 +163,10 @@ def _barred_s(task: Task, ledger: Ledger, at: float) -> float:
 
 
 def _is_watched(task: Task, ledger: Ledger) -> bool:
-    """A robot reports what holds up its running task. A vehicle does not, and a squad does not
-    report that a task which had begun waits for the team to go on."""
+    """A robot reports what holds up its running task. A vehicle does not, and no alert about a
+    robot says that a task which had begun waits for the team to go on."""
     if task.state is TaskState.EXECUTING:
-        return task.robot in ledger.vehicles or bool(ledger.is_of_units and ledger.duty.team_pause)
+        return task.robot in ledger.vehicles or bool(ledger.duty.team_pause)
     return task.state in (TaskState.PENDING, TaskState.AWARDED)
 
 
