@@ -35,7 +35,7 @@ from muster.scenarios.campaigns.running import OK, Job, run_job
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.simulation.bodies.parcels import Parcels
 from muster.simulation.bodies.physique import Physique
-from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.simulated_run import SimulatedRun
 from muster.sites import load_site
 from muster.sites.derivation import derive_roadmap
 from muster.sites.writing import world_text
@@ -78,7 +78,7 @@ class Run:
 class PhysicalParcels(Parcels):
     """Parcels that lie in PyBullet, and are lifted and lowered by the hands there."""
 
-    def __init__(self, run: GivenTeamRun, physics: Any) -> None:
+    def __init__(self, run: SimulatedRun, physics: Any) -> None:
         world, lying = run.terrain.world, run.terrain.parcels.poses
         spare = [one.name for one in world.parcels if one.name not in lying]
         hooks = self.on_taken, self.on_moved

@@ -28,7 +28,8 @@ from muster.core.allocation.problem import make_problem
 from muster.core.types import Pose2D, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
+from muster.simulation.simulated_run import SimulatedRun
 
 SIDE_M = 30.0
 NEIGHBOURS = 12
@@ -102,7 +103,7 @@ def _team_finish(team: Any, world: Any, places: range, seed: int) -> float:
         upper_groups(team),
         {name: team.start_pose(name) for name in names},
     )
-    run: Any = GivenTeamRun(given, seed, TIME_LIMIT_S)
+    run: Any = SimulatedRun(given, seed, TIME_LIMIT_S)
     ends: dict[str, float] = {}
     record = run.referee.execution_ended
 

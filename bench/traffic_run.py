@@ -31,8 +31,9 @@ from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import spots_of
 from muster.simulation.agenda import Agenda
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.referees.crowd import STILL_M
+from muster.simulation.simulated_run import SimulatedRun
 from muster.skills.go_to import GoTo
 
 START_S = 6.0
@@ -120,7 +121,7 @@ class TrafficRun:
             has_neighbours=has_neighbours,
             legs=legs if self._physics else {},
         )
-        self.run = run = GivenTeamRun(given, seed, 1e9)
+        self.run = run = SimulatedRun(given, seed, 1e9)
         run.on_ended, run.traffic.crowd.only_counts = self._ended, True
         self.bodies = [robot.body for robot in run.robots.values()]
         for robot in run.robots.values():

@@ -20,7 +20,7 @@ from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.play.rehearsal_fields import IGNORED, ignored_in
-from muster.simulation.run import RunResult
+from muster.simulation.result import RunResult
 
 HONOURED = {
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '

@@ -24,7 +24,8 @@ from muster.core.services.learning.types.model import Update
 from muster.core.types import Response, SteerLearning, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
+from muster.simulation.simulated_run import SimulatedRun
 
 SPEED = 1.0
 """[m/s] of the bodies."""
@@ -60,7 +61,7 @@ class LearningTeam:
         team, site = read_team(folder / 't.yaml')
         configs = {one.name: coordinator_config(team, site, one.name) for one in team.robots}
         poses = {name: team.start_pose(name) for name in configs}
-        self.run = run = GivenTeamRun(GivenTeam(configs, upper_groups(team), poses), seed, 1e9)
+        self.run = run = SimulatedRun(GivenTeam(configs, upper_groups(team), poses), seed, 1e9)
         self.places, self.rng, self.asked = sorted(world['places']), random.Random(seed), 0
         for robot in run.robots.values():
             robot.config = replace(robot.config, motion=replace(robot.config.motion, speed=stated))

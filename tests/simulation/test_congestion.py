@@ -12,7 +12,8 @@ import pytest
 from muster.core.raft.timing import WIFI
 from muster.core.types import Stop, Submit, TaskSpec
 from muster.simulation.faults import ThinNetwork
-from muster.simulation.run import RunResult, TeamRun
+from muster.simulation.result import RunResult
+from muster.simulation.run import TeamRun
 
 BEGINS_S, LASTS_S = 5.0, 20.0
 

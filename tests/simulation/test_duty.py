@@ -12,7 +12,8 @@ import pytest
 
 from muster.core.types import RobotId, Stop, Submit, TaskSpec
 from muster.simulation.faults import Crash, HomeStay, TeamPause
-from muster.simulation.run import RunResult, TeamRun
+from muster.simulation.result import RunResult
+from muster.simulation.run import TeamRun
 
 SECONDS = 40.0
 PAUSED = r'robot_\d+ team_paused'

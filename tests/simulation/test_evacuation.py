@@ -30,8 +30,9 @@ from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.shifts.cases import draw_case
 from muster.simulation.faults import Crash
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.run import REAL_SKILLS
+from muster.simulation.simulated_run import SimulatedRun
 
 STARTS = {f'r{n}': Pose2D(2.0 * n, 2.0) for n in range(6)}
 
@@ -55,7 +56,7 @@ def team_run(seconds, squads=1, world=None, faults=(), has_neighbours=False):
     team = Team.model_validate({'team': 't', 'world': 'hall', 'robots': robots, 'skills': skills})
     configs = {name: coordinator_config(team, world, name) for name in names}
     given = GivenTeam(configs, upper_groups(team), starts, world=world, skills=REAL_SKILLS)
-    return GivenTeamRun(replace(given, has_neighbours=has_neighbours), 1, seconds, faults)
+    return SimulatedRun(replace(given, has_neighbours=has_neighbours), 1, seconds, faults)
 
 
 def ask(run, at, request):
@@ -237,7 +238,7 @@ def check_generated_site(seed):
     }
     world = World.model_validate(dict(world) | {'places': world.places | marked})
     case = replace(case, site=replace(case.site, world=world))
-    run = GivenTeamRun(given_team(case), seed, 1200.0, case.faults)
+    run = SimulatedRun(given_team(case), seed, 1200.0, case.faults)
     for at, submit in case.tasks:
         ask(run, at, submit)
     ask(run, rng.uniform(10.0, 60.0), SetEvacuation('alarm', True))

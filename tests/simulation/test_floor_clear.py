@@ -12,8 +12,9 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.simulation.faults import Crash
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.run import REAL_SKILLS
+from muster.simulation.simulated_run import SimulatedRun
 
 HALL = World.model_validate(
     {
@@ -34,7 +35,7 @@ STARTS = {
 DIES_AT, SUBMITTED_AT, CLEARED_AT = 12.0, 20.0, 80.0
 
 
-def team_run(squads: int, seconds: float) -> GivenTeamRun:
+def team_run(squads: int, seconds: float) -> SimulatedRun:
     """Robots that do not sense each other, of which `dead` stays on the goal and dies there."""
     robots = [
         {'name': name, 'squad': f'squad_{rank * squads // len(STARTS)}', 'start': (at.x, at.y, 0)}
@@ -48,13 +49,13 @@ def team_run(squads: int, seconds: float) -> GivenTeamRun:
     given = GivenTeam(
         configs, upper_groups(team), STARTS, world=HALL, skills=REAL_SKILLS, has_neighbours=False
     )
-    run = GivenTeamRun(given, 1, seconds, (Crash(DIES_AT, 1e6, ('dead',)),))
+    run = SimulatedRun(given, 1, seconds, (Crash(DIES_AT, 1e6, ('dead',)),))
     stay = TaskSpec(kind='inspect', stops=(Stop(place='goal'),), robot='dead', duration_s=1e3)
     run.agenda.at(0.5, lambda: run.operators.ask(Submit('stay', stay)))
     return run
 
 
-def told(run: GivenTeamRun, words: str) -> int:
+def told(run: SimulatedRun, words: str) -> int:
     return sum(words in line for line in run.trace)
 
 

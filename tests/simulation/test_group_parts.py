@@ -6,14 +6,13 @@
 from __future__ import annotations
 
 import random
+from types import SimpleNamespace
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
 
 from muster.core.raft import Entry, HardState, Membership, Snapshot
 from muster.core.types import ProtocolError
-from muster.invariants.registers import REGISTER, Append, CompareAndSet, Read, Write
+from muster.simulation.consensus.answers import check_answers
 from muster.simulation.consensus.faults import (
     CHANGES,
     LEADER,
@@ -26,34 +25,62 @@ from muster.simulation.consensus.faults import (
     with_leader,
 )
 from muster.simulation.consensus.key_values import (
+    Append,
     Command,
+    CompareAndSet,
     KeyValues,
-    decode_command,
-    encode_command,
+    Read,
+    Write,
 )
 from muster.simulation.consensus.nemesis import MOST_VOTERS, changed
 from muster.simulation.consensus.stored import Stored
 from muster.simulation.faults import Crash, Partition
+from muster.simulation.referees.referee import InvariantViolationError
 
 # The store
 
-texts = st.text(max_size=3)
-requests = st.one_of(
-    st.builds(Write, texts), st.builds(CompareAndSet, texts, texts), st.builds(Append, texts)
+FIRST, SECOND = Command('a', 1, 'x', Append('1')), Command('b', 1, 'x', Append('2'))
+SWAP, READ = Command('a', 2, 'x', CompareAndSet('12', '3')), Command('b', 2, 'x', Read())
+
+
+def broken_promise(log, answered=(), refused=()):
+    """The log begins at entry 1. Returns nothing if the answers are right."""
+
+    def fail(promise, text):
+        raise InvariantViolationError(promise, 0.0, text)
+
+    client = SimpleNamespace(answered=answered, refused=set(refused))
+    try:
+        check_answers([client], dict(enumerate(log, start=1)), fail)
+    except InvariantViolationError as error:
+        return error.invariant
+    return ''
+
+
+def test_answers_in_the_order_of_the_log_are_right_whatever_is_repeated():
+    log = FIRST, FIRST, SECOND, SWAP, FIRST, READ
+    answered = (FIRST, '', 0, 2), (SECOND, '1', 0, 3), (SWAP, '12', 2, 6), (READ, '3', 3, 6)
+    assert broken_promise(log, answered, [Command('a', 3, 'x', Read())]) == ''
+
+
+@pytest.mark.parametrize(
+    ('log', 'answered', 'promise'),
+    [
+        ((FIRST, READ), (READ, '', 1, 2), 'linearizability'),
+        ((FIRST, FIRST, READ), (READ, '11', 2, 3), 'linearizability'),
+        ((READ, FIRST), (READ, '', 2, 2), 'linearizability'),
+        ((FIRST, READ), (READ, '1', 0, 1), 'linearizability'),
+        ((SECOND,), (FIRST, '', 0, 1), 'nothing lost'),
+        ((SWAP, FIRST), (FIRST, '', 0, 2), 'nothing lost'),
+    ],
+    ids=['stale', 'twice', 'before its request', 'after its answer', 'lost', 'overtaken'],
 )
+def test_a_wrong_answer_is_found(log, answered, promise):
+    assert broken_promise(log, [answered]) == promise
 
 
-@given(st.lists(st.tuples(st.sampled_from('xy'), requests)))
-def test_the_store_does_what_the_checker_of_histories_expects(
-    commands: list[tuple[str, Write | CompareAndSet | Append]],
-) -> None:
-    store, expected = KeyValues(), {'x': '', 'y': ''}
-    for number, (key, request) in enumerate(commands, 1):
-        answer = store.apply(decode_command(encode_command(Command('a', number, key, request))))
-        is_right, after = REGISTER.step(expected[key], request, answer)
-        assert is_right
-        expected[key] = str(after)
-        assert REGISTER.step(store[key], Read(), expected[key]) == (True, expected[key])
+def test_a_refused_command_must_have_no_effect():
+    assert broken_promise([FIRST], refused=[FIRST]) == 'linearizability'
 
 
 def test_a_command_takes_effect_once_and_not_after_a_later_one() -> None:

@@ -195,7 +195,7 @@ def test_a_campaign_adds_up_and_tells_its_progress() -> None:
     assert told == [(1, 2), (2, 3)]
     assert total.commands == sum(run.commands for run in runs)
     assert +Counter(total.bites) == sum((Counter(run.bites) for run in runs), Counter())
-    assert total.worst_recovery_s == max(run.recovery_s for run in runs)
+    assert total.recovery_s == max(run.recovery_s for run in runs)
 
 
 def test_runs_on_several_processes_come_to_the_same() -> None:

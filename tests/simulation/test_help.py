@@ -40,9 +40,10 @@ from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.shifts.cases import draw_case
 from muster.simulation.faults import BodyFault, Crash, Partition
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.run import REAL_SKILLS
+from muster.simulation.simulated_run import SimulatedRun
 from muster.skills.pick_drop import Drop, Pick
 
 from .test_evacuation import STARTS, go, hall
@@ -72,7 +73,7 @@ class Shift:
     """A run, with the events of the team's ledger, and people who answer and drive."""
 
     def __init__(self, given, seed, seconds, faults=()):
-        self.run = run = GivenTeamRun(given, seed, seconds, faults)
+        self.run = run = SimulatedRun(given, seed, seconds, faults)
         self.events = []
         self.commands = 0
         """That a robot has accepted."""

@@ -12,8 +12,10 @@ from muster.core.types import ClearFloor, Leave, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.simulation.faults import Replacement
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
+from muster.simulation.operators.staff import Staff
 from muster.simulation.run import REAL_SKILLS
+from muster.simulation.simulated_run import SimulatedRun
 
 from .test_witness import ask, reach, until
 from .vehicles.yard import YARD
@@ -34,7 +36,8 @@ def team_of(names, absent='', has_floor=False, **fields):
     starts = {one.name: team.start_pose(one.name) for one in team.robots}
     world = YARD if has_floor else None
     given = GivenTeam(configs, upper_groups(team), starts, world=world, skills=REAL_SKILLS)
-    run = GivenTeamRun(given, SEED, 300.0)
+    run = SimulatedRun(given, SEED, 300.0)
+    Staff(run)
     for name in absent.split():
         run.robots[name].is_away = True
     run.begin()

@@ -14,8 +14,9 @@ from muster.core.ledger.features import SUPPORTED
 from muster.core.raft.timing import LAN
 from muster.core.types import Stop, Submit, TaskSpec
 from muster.simulation.faults import LostLog, OldRelease, draw_schedule
-from muster.simulation.operators.workload import PLACES
-from muster.simulation.run import RunResult, TeamRun
+from muster.simulation.operators.drawn_work import PLACES
+from muster.simulation.result import RunResult
+from muster.simulation.run import TeamRun
 
 
 def lose_the_only_other_copy(is_restored: bool) -> tuple[TeamRun, RunResult]:

@@ -21,8 +21,9 @@ from muster.core.coordinator.base.events import Event, SkillEnded
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, TaskSpec
 from muster.simulation.agenda import Agenda
+from muster.simulation.bodies.base import COMMAND_TIMEOUT_S
 from muster.simulation.bodies.battery import Battery
-from muster.simulation.bodies.body import COMMAND_TIMEOUT_S, STOP_S, Body
+from muster.simulation.bodies.body import STOP_S, Body
 from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.faults import (

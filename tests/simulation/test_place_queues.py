@@ -17,8 +17,9 @@ from muster.core.types import Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.simulation.floors.generator import Site, draw_site
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.run import REAL_SKILLS
+from muster.simulation.simulated_run import SimulatedRun
 
 ROBOTS = ('r1', 'r2', 'r3')
 LONG_JOBS, LONG_S, LONG_AT = 4, 90.0, 3.0
@@ -49,7 +50,7 @@ def play(seed: int, until_s: tuple[float, ...]) -> tuple[list[Task], list[Task]]
     apart_s = 0.0 if seed % 2 else 2.0
     jobs = [(LONG_AT + apart_s * number, station, LONG_S) for number in range(LONG_JOBS)]
     jobs += [(SHORT_AT, next(elsewhere), SHORT_S) for _ in range(SHORT_JOBS)]
-    run = GivenTeamRun(team_on(site), seed, 1500.0)
+    run = SimulatedRun(team_on(site), seed, 1500.0)
     for number, (at, place, seconds) in enumerate(jobs):
         spec = TaskSpec(kind='inspect', stops=(Stop(place=place),), duration_s=seconds)
         run.agenda.at(at, partial(run.operators.ask, Submit(f'job_{number}', spec)))

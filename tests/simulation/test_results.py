@@ -13,8 +13,9 @@ from muster.core.types import Outcome, Step, Submit, TaskSpec, TaskState
 from muster.execution.skills import Result, SkillStep
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.run import REAL_SKILLS
+from muster.simulation.simulated_run import SimulatedRun
 
 from .test_evacuation import STARTS, ask, hall
 
@@ -46,7 +47,7 @@ def play(spec, results, squads=1, during=lambda run: None):
     world = hall()
     configs = {name: coordinator_config(team, world, name) for name in starts}
     given = GivenTeam(configs, upper_groups(team), starts, world=world)
-    run = GivenTeamRun(replace(given, skills={**REAL_SKILLS, 'measure': Measure}), 1, 90.0)
+    run = SimulatedRun(replace(given, skills={**REAL_SKILLS, 'measure': Measure}), 1, 90.0)
     ask(run, 4.0, Submit('job', spec))
     during(run)
     run.is_over = lambda: any(task.state.is_final for task in run.ledger.tasks.values())

@@ -16,7 +16,8 @@ import pytest
 from muster.core import kernel
 from muster.simulation.campaign import run_campaign, run_of, shrink_failure
 from muster.simulation.faults import Crash, Partition, Visit
-from muster.simulation.run import RunResult, TeamRun
+from muster.simulation.result import RunResult
+from muster.simulation.run import TeamRun
 
 SHORT_S = 20.0
 LONG_S = 35.0

@@ -29,8 +29,9 @@ from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.shifts.site_changes import SiteChanges
 from muster.simulation.faults import Crash
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.run import REAL_SKILLS
+from muster.simulation.simulated_run import SimulatedRun
 from muster.sites.versions import prepare_version
 from muster.sites.writing import world_text
 
@@ -76,7 +77,7 @@ class Changing:
         }
         groups = upper_groups(self.team)
         given = GivenTeam(configs, groups, starts, world=self.first, skills=REAL_SKILLS)
-        self.run = GivenTeamRun(replace(given, has_neighbours=False), 1, seconds, faults)
+        self.run = SimulatedRun(replace(given, has_neighbours=False), 1, seconds, faults)
         self.lost = set()
         self.run.agenda.at(0.5, self._deliver)
 

@@ -19,7 +19,8 @@ from muster.core.types import Outcome, Stop, Submit, TaskSpec
 from muster.simulation.bodies.body import Body
 from muster.simulation.campaign import run_campaign
 from muster.simulation.faults import Crash, Fault, Partition
-from muster.simulation.run import RunResult, TeamRun
+from muster.simulation.result import RunResult
+from muster.simulation.run import TeamRun
 
 SQUAD_2 = ('robot_4', 'robot_5', 'robot_6')
 SECONDS = 40.0

@@ -23,7 +23,7 @@ from muster.client import (
 from muster.core.types import ConfigurationError, Outcome, TaskState
 from muster.execution.results import Result
 from muster.execution.skills import SkillStep
-from muster.simulation.run import InvariantViolationError
+from muster.simulation.referees.referee import InvariantViolationError
 from muster.testing import VirtualTeam
 from muster.testing.fixtures import virtual_team as virtual_team
 

@@ -21,17 +21,18 @@ from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions, body_spec, process_specs
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.play.rehearsal_fields import runnable_skills
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
+from muster.simulation.simulated_run import SimulatedRun
 
 FILE = find_config('pair', 'teams')
 TEAM, WORLD = read_team(FILE)
 
 
-def pair(seed: int, absent: str = '') -> GivenTeamRun:
+def pair(seed: int, absent: str = '') -> SimulatedRun:
     configs = {name: coordinator_config(TEAM, WORLD, name) for name in TEAM.member_names}
     starts = {one.name: TEAM.start_pose(one.name) for one in TEAM.robots}
     team = GivenTeam(configs, (), starts, world=WORLD, skills=runnable_skills(TEAM))
-    run = GivenTeamRun(team, seed, 300.0)
+    run = SimulatedRun(team, seed, 300.0)
     if absent:
         run.robots[absent].is_away = True
     run.begin()
@@ -39,14 +40,14 @@ def pair(seed: int, absent: str = '') -> GivenTeamRun:
     return run
 
 
-def until(run: GivenTeamRun, condition: Callable[[], object]) -> None:
+def until(run: SimulatedRun, condition: Callable[[], object]) -> None:
     deadline = run.agenda.now + 90.0
     while not condition():
         assert run.agenda.now < deadline, '\n'.join(run.trace[-30:])
         run.agenda.run(run.agenda.now + 0.2)
 
 
-def ask(run: GivenTeamRun, place: str, **fields):
+def ask(run: SimulatedRun, place: str, **fields):
     request = f'request {len(run.operators.answers)}'
     run.operators.ask(
         Submit(request, TaskSpec(kind='go_to', stops=(Stop(place=place),), **fields))
@@ -55,7 +56,7 @@ def ask(run: GivenTeamRun, place: str, **fields):
     return run.operators.answers[request]
 
 
-def reach(run: GivenTeamRun, state: TaskState, *task_ids: str) -> None:
+def reach(run: SimulatedRun, state: TaskState, *task_ids: str) -> None:
     def has_reached(task_id: str) -> bool:
         return task_id in run.ledger.tasks and run.ledger.tasks[task_id].state is state
 

@@ -11,8 +11,9 @@ import yaml
 from muster.core.types import Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.run import REAL_SKILLS
+from muster.simulation.simulated_run import SimulatedRun
 
 
 def shelves(rows=2, width=1.2, **more):
@@ -133,7 +134,7 @@ class Site:
         real['has_neighbours'] = has_neighbours
         real |= {'pose_error_m': pose_error_m, 'pose_lag_s': 0.1 if pose_error_m else 0.0}
         given = GivenTeam(configs, upper_groups(team), poses, batteries or {}, **real)
-        self.run = run = GivenTeamRun(given, seed, 1e9, faults)
+        self.run = run = SimulatedRun(given, seed, 1e9, faults)
         self.rng, self.asked = random.Random(seed), 0
         run.begin()
         run.agenda.run(5.0)

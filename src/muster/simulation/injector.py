@@ -13,9 +13,8 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from functools import partial
-from typing import TypeAlias, TypeVar
+from typing import Any
 
 from muster.core.site.rules import Lane, lane
 from muster.core.types import Pose2D, RobotId, separation
@@ -26,19 +25,12 @@ from muster.simulation import faults
 from muster.simulation.bodies.inputs import InputFault
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.computer_faults import AnyFault, ComputerFaults, Repair, add_until_repaired
 from muster.simulation.coverage import Outage
-from muster.simulation.operators.clock_setter import ClockSetter
 from muster.simulation.operators.foreman import Foreman
-from muster.simulation.operators.late_confirmer import LateConfirmer
-from muster.simulation.operators.locksmith import Locksmith
-from muster.simulation.operators.maintenance import Maintenance
-from muster.simulation.operators.mistakes import Mistakes
-from muster.simulation.operators.repair_shop import RepairShop
-from muster.simulation.operators.turnover import Turnover
-from muster.simulation.operators.workload import Operators
 from muster.simulation.radios import Radios
 from muster.simulation.robot import SimulatedRobot, Surroundings
-from muster.simulation.vehicles.faults import VehicleHalt
+from muster.simulation.vehicles.faults import FleetFault, VehicleHalt
 from muster.simulation.vehicles.fleet import Fleet
 
 FALLS = frozenset(
@@ -63,36 +55,24 @@ AHEAD_M = 1.5
 RELEASE_S = 5.0
 """[s] after which an operator looks whether a released vehicle goes on."""
 
-AnyFault: TypeAlias = faults.Fault | faults.BuildingFault | Failure
-Repair: TypeAlias = Callable[[], None]
-Item = TypeVar('Item')
 
+class FaultInjector(ComputerFaults[SimulatedRobot]):
+    """Adds the faults of bodies, buildings and vehicles, and the orders of operators."""
 
-@dataclass
-class FaultInjector:
-    """Begins faults, and ends them after their duration or when somebody repairs them."""
-
-    shared: Surroundings
-    terrain: Terrain
-    schedule: Sequence[faults.Fault]
-    """Some faults need preparation before the run begins."""
-    operators: Operators
-    fleet: Fleet | None = None
-    hoist_needs_company: bool = False
-
-    def __post_init__(self) -> None:
-        shared = self.shared
-        self._agenda, self._robots = shared.agenda, shared.robots
-        if any(isinstance(one, faults.Revocation) for one in self.schedule):
-            self._locksmith = Locksmith(shared)
-        self.turnover, self.repairs = Turnover(shared), RepairShop(shared)
-        self.confirmer = LateConfirmer(shared, self.operators)
-        self.foreman = Foreman(shared)
-        self.maintenance = Maintenance(shared, self.schedule)
-        self.mistakes = Mistakes(shared)
-        self.clocks = ClockSetter(shared, self.schedule)
-        self.radios = Radios(shared, self.terrain)
-        self._active: dict[object, tuple[AnyFault, Repair]] = {}
+    def __init__(
+        self,
+        shared: Surroundings,
+        terrain: Terrain,
+        schedule: Sequence[faults.Fault],
+        fleet: Fleet | None,
+    ) -> None:
+        super().__init__(shared.agenda, shared.network, shared.robots, shared.note)
+        self.shared, self.terrain, self.schedule, self.fleet = shared, terrain, schedule, fleet
+        self.hoist_needs_company = False
+        self.radios = Radios(shared, terrain)
+        self.further_rows: dict[type, Callable[[Any], Repair | None]] = {}
+        """What begins each kind of fault that only muster's tests of itself use."""
+        self._foreman = Foreman(shared)
 
     def inject(self, fault: AnyFault) -> None:
         """Have a fault begin now, whatever its time."""
@@ -102,15 +82,7 @@ class FaultInjector:
             self.shared.note(f'{FAULT_MARK}{fault.failure} of {robots}{lasting}')
         else:
             self.shared.note(f'fault {fault}')
-        if (repair := self._begin(_converted(fault, self._agenda.now))) is not None:
-            self._keep(fault, repair)
-
-    def end(self, is_repaired: Callable[[AnyFault], bool]) -> int:
-        """End some of the active faults early, and return their number."""
-        keys = [key for key, (fault, _) in self._active.items() if is_repaired(fault)]
-        for key in keys:
-            self._end(key)
-        return len(keys)
+        self._keep(fault, self._begin(_converted(fault, self._agenda.now)))
 
     def stop_vehicle(self, vehicle: RobotId, is_stopped: bool = True) -> None:
         """Press or release an operator's emergency stop, which every robot hears."""
@@ -118,54 +90,12 @@ class FaultInjector:
             robot.stop_vehicle(vehicle, is_stopped)
 
     def _begin(self, fault: AnyFault) -> Repair | None:
-        """Have a fault take effect. Return what ends it, unless that needs nothing more."""
-        robots, network, building = self._robots, self.shared.network, self.terrain.building
+        robots, building = self._robots, self.terrain.building
         match fault:
-            case faults.Crash():
-                self._crash(fault, self._agenda.now + (1.0 if fault.in_mid_write else 0.0))
-            case faults.Stall(robot=name):
-                robots[name].stall()
-                return robots[name].resume
             case faults.BodyFault(robot=name):
                 self.shared.bites['falls'] += 1
                 robots[name].body.fall()
                 return robots[name].body.stand_up
-            case faults.SlowDisk():
-                self._set_disks(fault.robots, fault.sync_s)
-                return partial(self._set_disks, fault.robots, 0.0)
-            case faults.DiskFailure(robot=name):
-                for disk in robots[name].disks.values():
-                    disk.is_broken = True
-                return partial(_mend_disks, robots[name])
-            case faults.Partition():
-                return _add(network.partitions, fault)
-            case faults.DeafLink():
-                return _add(network.deaf_links, fault)
-            case faults.BadWeather():
-                return _add(network.weather, fault)
-            case faults.ThinNetwork():
-                return _add(network.thin, fault)
-            case faults.Visit():
-                self.turnover.visit(fault)
-            case faults.Replacement():
-                self.turnover.replace(fault)
-            case faults.LostLog():
-                self.maintenance.lose_log(fault)
-            case faults.OldRelease():
-                self.maintenance.upgrade(fault)
-            case faults.LostMajority():
-                self.repairs.lose_majority(fault)
-            case faults.LateConfirmation():
-                self.confirmer.submit(fault)
-            case faults.OtherFiles():
-                return self.mistakes.edit_files(fault)
-            case faults.ReusedId():
-                self.mistakes.reuse_id(fault)
-            case faults.WrongClock():
-                self.clocks.restart(fault)
-            case faults.Revocation(robot=name):
-                self._locksmith.shut_out(name)
-                return partial(self._locksmith.let_in, name)
             case faults.SilentBuilding():
                 building.is_silent = True
                 return partial(setattr, building, 'is_silent', False)
@@ -176,16 +106,18 @@ class FaultInjector:
                 self.stop_vehicle(fault.vehicle)
                 return partial(self._release_vehicle, fault.vehicle)
             case faults.TeamPause() | faults.HomeStay() | faults.Pinning() | VehicleHalt():
-                self.foreman.give(fault)
+                self._foreman.give(fault)
             case Failure(failure='blocked_aisle' | 'jammed_door'):
                 return self._block(fault)
             case Failure(failure=kind) if kind in INPUT_FAILURES:
                 return self._fail_input(robots[fault.robot], fault)
             case Failure():
                 return self._hit(robots[fault.robot], fault)
-            case _:
+            case _ if isinstance(fault, FleetFault):
                 assert self.fleet is not None, 'the team has no vehicles'
                 return self.fleet.inflict(fault)
+            case _:
+                return self.further_rows.get(type(fault), super()._begin)(fault)
         return None
 
     def _hit(self, robot: SimulatedRobot, failure: Failure) -> Repair | None:
@@ -201,10 +133,10 @@ class FaultInjector:
                 self._agenda.after(HOIST_S, partial(self._help_up, robot.name))
             case _ if name in STOPS:
                 bites['robots made unfit'] += 1
-                return _add(robot.body.defects, name.replace('_', ' '))
+                return add_until_repaired(robot.body.defects, name.replace('_', ' '))
             case 'camera_blackout':
                 bites['cameras lost'] += 1
-                return _add(robot.body.lost_capabilities, 'camera')
+                return add_until_repaired(robot.body.lost_capabilities, 'camera')
             case 'battery_fault':
                 bites['batteries drained'] += 1
                 robot.body.battery.lose(severity_of(failure))
@@ -217,7 +149,7 @@ class FaultInjector:
                 self.radios.begin(outage)
                 return partial(self.radios.end, outage)
             case 'radio_range' | 'occlusion':
-                return _add(
+                return add_until_repaired(
                     self.shared.network.out_of_reach,
                     lambda a, b: self._is_out_of_reach(failure, a, b),
                 )
@@ -248,29 +180,6 @@ class FaultInjector:
         else:
             self.shared.bites[f'inputs failed: {kind}'] += 1
         return repair
-
-    def _keep(self, fault: AnyFault, repair: Repair) -> None:
-        self._active[key := object()] = fault, repair
-        lasts_s = (fault.duration_s or math.inf) if isinstance(fault, Failure) else fault.lasts_s
-        if lasts_s < math.inf:
-            self._agenda.after(lasts_s, partial(self._end, key))
-
-    def _end(self, key: object) -> None:
-        if key in self._active:
-            fault, repair = self._active.pop(key)
-            what = f'{fault.failure} of {fault.robot}' if isinstance(fault, Failure) else fault
-            self.shared.note(f'over: {what}')
-            repair()
-
-    def _crash(self, fault: faults.Crash, at_the_latest: float) -> None:
-        doomed = [self._robots[name] for name in fault.robots]
-        is_writing = any(disk.is_writing for one in doomed for disk in one.disks.values())
-        if self._agenda.now < at_the_latest and not is_writing:
-            self._agenda.after(0.001, partial(self._crash, fault, at_the_latest))
-            return
-        for robot in doomed:
-            robot.crash()
-            self._keep(fault, robot.boot)
 
     def _release_vehicle(self, vehicle: RobotId, is_repeat: bool = False) -> None:
         """Release a stop, and again whenever the vehicle is found stopped with no stop pressed."""
@@ -305,10 +214,6 @@ class FaultInjector:
             body.stand_up()
         else:
             self._agenda.after(1.0, partial(self._help_up, robot))
-
-    def _set_disks(self, robots: Sequence[RobotId], sync_s: float) -> None:
-        for disk in (one for name in robots for one in self._robots[name].disks.values()):
-            disk.sync_s = sync_s
 
     def _set_clock(self, robot: SimulatedRobot, rate: float) -> None:
         robot.clock = robot.clock.at_rate(rate, self._agenda.now)
@@ -356,18 +261,6 @@ def _converted(given: AnyFault, now: float) -> AnyFault:
     return given
 
 
-def _mend_disks(robot: SimulatedRobot) -> None:
-    for disk in robot.disks.values():
-        disk.is_broken = disk.has_refused = False
-    robot.crash()
-    robot.boot()
-
-
 def middle(a: Pose2D, b: Pose2D) -> Pose2D:
     """Halfway between two poses, facing the second."""
     return Pose2D((a.x + b.x) / 2, (a.y + b.y) / 2, math.atan2(b.y - a.y, b.x - a.x), a.level)
-
-
-def _add(items: list[Item], item: Item) -> Repair:
-    items.append(item)
-    return partial(items.remove, item)

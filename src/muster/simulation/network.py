@@ -13,13 +13,12 @@ from collections import Counter
 from collections.abc import Callable
 
 from muster.core.types import RobotId
+from muster.runtime.faults.links import TRANSPORT_BYTES
 from muster.simulation.agenda import Agenda
 from muster.simulation.faults import BadWeather, DeafLink, Partition, ThinNetwork
 
 LATENCY_S = (0.0005, 0.004)
 """In good weather."""
-TRANSPORT_BYTES = 100
-"""What RTPS, UDP, IP and the radio add to an envelope, about."""
 
 
 class Network:

@@ -121,6 +121,8 @@ class Surroundings:
     on_request: Callable[[Request], None] = lambda request: None
     dismissed: set[RobotId] = field(default_factory=set)
     """The robots that an operator has asked to leave the team."""
+    missing: set[RobotId] = field(default_factory=set)
+    """The robots that were given up with a lost majority, and do not work again yet."""
     longer_wait_s: Callable[[str, TaskId], float] = lambda holder, task_id: 0.0
     """See `Absences.wait_s`."""
     answers: dict[RequestId, Response] = field(default_factory=dict)

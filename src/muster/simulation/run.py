@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import random
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, replace
+from functools import partial
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -14,6 +16,7 @@ from muster.core.coordinator.requests.company import is_beyond
 from muster.core.floor.config import FloorConfig
 from muster.core.hierarchy.base.plan import (
     MOST_UNITS,
+    UpperGroup,
     groups_above,
     plan_groups,
     squads_of,
@@ -32,27 +35,22 @@ from muster.core.types import (
 )
 from muster.execution.skills import SkillFactory
 from muster.runtime.site_traffic import floor_graph_of, spots_of
-from muster.simulation.bodies.base import SimulatedBody
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.body import Body
 from muster.simulation.bodies.executor_body import Setting
 from muster.simulation.bodies.kinematic import KinematicBody
-from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import draw_clock
-from muster.simulation.faults import Fault, draw_schedule
+from muster.simulation.faults import Fault, Visit, draw_schedule
+from muster.simulation.given_team import BodyFactory, GivenTeam
+from muster.simulation.operators.drawn_work import PLACES, Workload
 from muster.simulation.operators.jobs import EVERY_S, JobSystem
 from muster.simulation.operators.releases import ReleaseManager
-from muster.simulation.operators.workload import PLACES
-from muster.simulation.referees.checks import Checks
-from muster.simulation.referees.energy import EnergyReferee
-from muster.simulation.referees.referee import InvariantViolationError as InvariantViolationError
-from muster.simulation.referees.referee import Referee as Referee
+from muster.simulation.operators.staff import Staff
 from muster.simulation.referees.traffic import LAMP, TOOLED, TROLLEY, draw_zones
-from muster.simulation.result import RunResult as RunResult
-from muster.simulation.result import Totals as Totals
+from muster.simulation.seeded_run import stream_of
 from muster.simulation.simulated_run import BUSY_SHARE, SimulatedRun
-from muster.simulation.sites import among_shelves, grid, world_of
+from muster.simulation.sites import among_shelves, grid
 from muster.skills.charge import Charge
 from muster.skills.go_to import GoTo
 from muster.skills.inspect import Inspect
@@ -107,6 +105,9 @@ class TeamRun(SimulatedRun):
     What is None is drawn from the seed.
     """
 
+    is_given = False
+    releases: ReleaseManager | None = None
+
     def __init__(
         self,
         seed: int,
@@ -122,44 +123,44 @@ class TeamRun(SimulatedRun):
         has_aisles: bool = False,
         has_rollouts: bool = False,
     ) -> None:
-        self.seed, self.squads = seed, squads
         if has_aisles:
             has_zones = has_levels = False
         if has_zones is None:
-            has_zones = self._stream('zoned').random() < ZONED
-            has_levels |= has_zones and self._stream('levelled').random() < LEVELLED
-        self._has_aisles, self._has_levels = has_aisles, has_levels
-        self._timing = timing or self._stream('timing').choice((LAN, WIFI))
-        founders, quiet_from = self._choose_founders(robots), seconds * BUSY_SHARE
-        if faults is None:
-            names = tuple(founders)
-            faults = draw_schedule(self._stream('faults'), names, quiet_from, seconds, squads)
-        super().__init__(seed, seconds, founders, faults, has_zones or has_levels)
-        if has_operators:
-            self.operators.begin()
+            has_zones = stream_of(seed, 'zoned').random() < ZONED
+            has_levels |= has_zones and stream_of(seed, 'levelled').random() < LEVELLED
         if has_jobs is None:
-            has_jobs = self._stream('with jobs').random() < WITH_JOBS
-        if has_jobs:
-            self.schedule_s = EVERY_S
+            has_jobs = stream_of(seed, 'with jobs').random() < WITH_JOBS
+        self._has_operators, self._has_rollouts = has_operators, has_rollouts
+        self.schedule_s = EVERY_S if has_jobs else None
+        self._extra_s = CROWDED_EXTRA_S if has_aisles else EXTRA_S
+        founders = _draw_founders(seed, robots, squads)
+        if faults is None:
+            rng = stream_of(seed, 'faults')
+            faults = draw_schedule(rng, tuple(founders), seconds * BUSY_SHARE, seconds, squads)
+        timing = timing or stream_of(seed, 'timing').choice((LAN, WIFI))
+        guests = [fault.robot for fault in faults if isinstance(fault, Visit)]
+        team = _draw_team(seed, founders, guests, timing, has_zones, has_levels, has_aisles)
+        super().__init__(team, seed, seconds, faults)
+
+    def _add_work(self) -> None:
+        self._staff, self._workload = Staff(self), Workload(self.shared, self.operators)
+        if self._has_operators:
+            self._workload.begin()
+        if self.schedule_s:
             JobSystem(self.shared, self.operators)
-        self.releases = ReleaseManager(self.shared, self.operators) if has_rollouts else None
-        self.checks = Checks(self)
+        if self._has_rollouts:
+            self.releases = ReleaseManager(self.shared, self.operators)
 
     def _play(self) -> None:
-        """Let the time pass, and judge the end."""
+        self.begin()
         self.agenda.run(self.seconds)
-        extra_s = CROWDED_EXTRA_S if self._has_aisles else EXTRA_S
-        while self.agenda.now < self.seconds + extra_s and not (
-            self._is_finished() and (self.releases is None or self.releases.is_finished)
-        ):
+        while self.agenda.now < self.seconds + self._extra_s and not self._is_finished():
             self._locate_doubted()
             self.agenda.run(self.agenda.now + 1.0)
             if self.agenda.now > self.seconds + PATIENCE_S:
                 self._give_up_the_hopeless()
         self.checks.review(is_final=True)
-        self.injector.maintenance.check_at_end()
-        self.injector.repairs.check_at_end()
-        self.injector.clocks.check_at_end()
+        self._staff.check_at_end()
 
     def _locate_doubted(self) -> None:
         """Do what the alert `pose_doubted` asks of an operator."""
@@ -180,123 +181,122 @@ class TeamRun(SimulatedRun):
         for task in list(ledger.waiting_tasks()):
             is_early = task.spec.earliest_start_s > self.operators.team_now
             if is_early or (not self.groups and is_beyond(task.id, config, ledger)):
-                self.operators.give_up(task.id)
-
-    # Building
-
-    def _choose_founders(self, robots: int) -> Mapping[RobotId, RobotProfile]:
-        """Every other robot has arms; in some runs every third is of a quicker kind."""
-        is_mixed = self._stream('kinds').random() < MIXED
-        return {
-            f'robot_{number + 1}': RobotProfile(
-                squad='alpha'
-                if self.squads == 1
-                else f'squad_{number * self.squads // robots + 1}',
-                capabilities=('walk', 'camera', 'arms') if number % 2 == 0 else ('walk', 'camera'),
-                motion=QUICK if is_mixed and number % 3 == 1 else {},
-            )
-            for number in range(robots)
-        }
-
-    def _build(self, names: tuple[RobotId, ...]) -> None:
-        rng, timing = self._stream('team'), self._timing
-        docks = DOCKS if self.squads == 1 else (*DOCKS, *MORE_DOCKS)
-        shelves = among_shelves(docks) if self._has_aisles else None
-        roadmap = shelves.roadmap() if shelves else grid(self._has_levels)
-        spots = spots_of(shelves) if shelves else None
-        poses = roadmap.places
-        batteries = self._stream('batteries')
-        zones = Zones(poses, roadmap.lanes, rules=roadmap.rules)
-        if self.has_zones and not zones:
-            zones = draw_zones(self._stream('zones'), roadmap, docks)
-        skills = dict(SKILLS)
-        if zones:
-            for kind, tooled in TOOLED.items():
-                skills[kind] = replace(skills[kind], tools=tooled.tools)
-        energy = EnergyReferee(self.agenda, roadmap, MOTION, SKILLS, docks)
-        membership = MembershipConfig(seat_patience_s=SEAT_PATIENCE_S)
-        self.groups = plan_groups(
-            'simulated',
-            squads_of(self._founders),
-            membership,
-            replace(
-                membership,
-                report_s=0.5,
-                detection_s=2.0,
-                dissolve_after_s=self._stream('patience').choice(SQUAD_PATIENCE_S),
-            ),
-            self._stream('levels').choice((2, MOST_UNITS)) if self.squads > 3 else MOST_UNITS,
-            sizes=self._stream('sizes').choice(SQUAD_SIZES),
-        )
-        founders = tuple(self._founders)
-        self._watch_traffic(TOOLED if zones else {}, roadmap)
-        if shelves:
-            self._watch_crowd()
-        terrain = Terrain(shelves or world_of(roadmap), self.agenda, is_there=self._is_there)
-        self.terrain = terrain
-        setting = Setting(self.agenda, terrain, self.referee, energy, self.traffic)
-        home = next(pose for pose in poses.values() if not zones.at(pose))
-        for name in names:
-            is_guest = name not in self._founders
-            if is_guest:
-                rng = batteries = self._stream(f'guest {name}')
-            config = CoordinatorConfig(
-                me=name,
-                team='simulated',
-                founders={name: GUEST} if is_guest else self._founders,
-                skills=skills,
-                roadmap=roadmap,
-                raft=RaftConfig(
-                    me=name, voters=founders, compact_every=40, chunk_bytes=512, **asdict(timing)
-                ),
-                membership=membership,
-                alone_after_s=ALONE_AFTER_S,
-                motion=MOTION,
-                docks=docks,
-                zones=zones,
-                tools=(LAMP, TROLLEY) if zones else (),
-                levels=len(groups_above(name, self.groups)),
-                home=home,
-                spots=spots,
-                floor=floor_graph_of(shelves, FloorConfig()) if shelves else None,
-            )
-            motion = energy.own[name] = config.own_motion
-            clock = draw_clock(rng, config.membership.clock_drift)
-            pose = _clear_of(terrain, poses[rng.choice(PLACES)], poses, spots)
-            battery = Battery(
-                self.agenda, motion.battery_j, batteries.uniform(*CHARGED), motion.idle_w
-            )
-            chance = self._stream(f'body {name}')
-            body: SimulatedBody
-            if shelves:
-                body = KinematicBody(config, pose, battery, setting, chance, REAL_SKILLS)
-            elif zones:
-                body = TimedBody(config, pose, battery, setting, chance, is_random=True)
-            else:
-                judges = self.referee, energy
-                body = Body(name, pose, roadmap, self.agenda, chance, *judges, battery)
-            self._add(config, clock, body)
-            if is_guest:
-                self.robots[name].contacts = founders
+                self._workload.give_up(task.id)
 
     def _is_finished(self) -> bool:
+        if not self._staff.is_finished or (self.releases and not self.releases.is_finished):
+            return False
         ledger = self._newest()
-        return not (
-            self.injector.maintenance.recovering() or self.injector.repairs.missing
-        ) and all(
+        return all(
             ledger.has_forgotten(answer.task_id)
             or (answer.task_id in ledger.tasks and ledger.tasks[answer.task_id].state.is_final)
             for answer in self.referee.acknowledged()
         )
 
 
+def _draw_founders(seed: int, robots: int, squads: int) -> Mapping[RobotId, RobotProfile]:
+    """Every other robot has arms; in some runs every third is of a quicker kind."""
+    is_mixed = stream_of(seed, 'kinds').random() < MIXED
+    return {
+        f'robot_{number + 1}': RobotProfile(
+            squad='alpha' if squads == 1 else f'squad_{number * squads // robots + 1}',
+            capabilities=('walk', 'camera', 'arms') if number % 2 == 0 else ('walk', 'camera'),
+            motion=QUICK if is_mixed and number % 3 == 1 else {},
+        )
+        for number in range(robots)
+    }
+
+
+def _draw_groups(
+    seed: int, founders: Mapping[RobotId, RobotProfile], membership: MembershipConfig
+) -> tuple[UpperGroup, ...]:
+    squads = squads_of(founders)
+    patience_s = stream_of(seed, 'patience').choice(SQUAD_PATIENCE_S)
+    return plan_groups(
+        'simulated',
+        squads,
+        membership,
+        replace(membership, report_s=0.5, detection_s=2.0, dissolve_after_s=patience_s),
+        stream_of(seed, 'levels').choice((2, MOST_UNITS)) if len(squads) > 3 else MOST_UNITS,
+        sizes=stream_of(seed, 'sizes').choice(SQUAD_SIZES),
+    )
+
+
+def _draw_team(
+    seed: int,
+    founders: Mapping[RobotId, RobotProfile],
+    guests: Sequence[RobotId],
+    timing: Timing,
+    has_zones: bool,
+    has_levels: bool,
+    has_aisles: bool,
+) -> GivenTeam:
+    membership = MembershipConfig(seat_patience_s=SEAT_PATIENCE_S)
+    groups = _draw_groups(seed, founders, membership)
+    docks = (*DOCKS, *MORE_DOCKS) if groups else DOCKS
+    shelves = among_shelves(docks) if has_aisles else None
+    roadmap = shelves.roadmap() if shelves else grid(has_levels)
+    spots = spots_of(shelves) if shelves else None
+    poses = roadmap.places
+    zones = Zones(poses, roadmap.lanes, rules=roadmap.rules)
+    if has_zones and not zones:
+        zones = draw_zones(stream_of(seed, 'zones'), roadmap, docks)
+    skills = dict(SKILLS)
+    if zones:
+        for kind, tooled in TOOLED.items():
+            skills[kind] = replace(skills[kind], tools=tooled.tools)
+    home = next(pose for pose in poses.values() if not zones.at(pose))
+    rng, batteries = stream_of(seed, 'team'), stream_of(seed, 'batteries')
+    configs, clocks, charges, starts = {}, {}, {}, dict[RobotId, Pose2D]()
+    for name in (*founders, *guests):
+        if name in guests:
+            rng = batteries = stream_of(seed, f'guest {name}')
+        configs[name] = CoordinatorConfig(
+            me=name,
+            team='simulated',
+            founders={name: GUEST} if name in guests else founders,
+            skills=skills,
+            roadmap=roadmap,
+            raft=RaftConfig(
+                me=name,
+                voters=tuple(founders),
+                compact_every=40,
+                chunk_bytes=512,
+                **asdict(timing),
+            ),
+            membership=membership,
+            alone_after_s=ALONE_AFTER_S,
+            motion=MOTION,
+            docks=docks,
+            zones=zones,
+            tools=(LAMP, TROLLEY) if zones else (),
+            levels=len(groups_above(name, groups)),
+            home=home,
+            spots=spots,
+            floor=floor_graph_of(shelves, FloorConfig()) if shelves else None,
+        )
+        clocks[name] = draw_clock(rng, membership.clock_drift)
+        starts[name] = _clear_of(starts.values(), poses[rng.choice(PLACES)], poses, spots)
+        charges[name] = batteries.uniform(*CHARGED)
+    body: BodyFactory = partial(TimedBody, is_random=True) if zones else _abstract_body
+    return GivenTeam(
+        configs, groups, starts, charges, shelves, REAL_SKILLS, clocks=clocks, timed_body=body
+    )
+
+
+def _abstract_body(
+    config: CoordinatorConfig, pose: Pose2D, battery: Battery, setting: Setting, rng: random.Random
+) -> Body:
+    judges = setting.referee, setting.energy
+    return Body(config.me, pose, config.roadmap, setting.agenda, rng, *judges, battery)
+
+
 def _clear_of(
-    terrain: Terrain, place: Pose2D, places: Mapping[str, Pose2D], spots: Spots | None
+    taken: Collection[Pose2D], place: Pose2D, places: Mapping[str, Pose2D], spots: Spots | None
 ) -> Pose2D:
     """A start at a place; where bodies take up room and it is taken, one off the lanes."""
     if spots is None:
         return place
-    taken = [body.pose for body in terrain.bodies.values()]
     aside = (at for one in places.values() for at in spots.near(one))
     free = (at for at in (place, *aside) if all(separation(at, x) > 0.8 for x in taken))
     return next(free, place)

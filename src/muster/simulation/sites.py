@@ -12,7 +12,7 @@ from muster.core.site.rules import LiftShaft, SiteRules
 from muster.core.types import Pose2D, separation
 from muster.runtime.files.site_entries import Box, Level, Lift, SpeedLimit
 from muster.runtime.files.world_file import DOCK, WAYPOINT, Place, World
-from muster.simulation.operators.workload import PLACES
+from muster.simulation.operators.drawn_work import PLACES
 
 SPACING_M = 4.0
 LOWER, UPPER = 'lower', 'upper'

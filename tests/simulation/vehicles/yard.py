@@ -20,8 +20,9 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.simulation.faults import Fault
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.run import REAL_SKILLS
+from muster.simulation.simulated_run import SimulatedRun
 from muster.simulation.vehicles.fleet import VehicleSetup
 
 YARD = World.model_validate(
@@ -41,7 +42,7 @@ YARD = World.model_validate(
 )
 
 
-class Yard(GivenTeamRun):
+class Yard(SimulatedRun):
     """Robots `robot_1` and so on, and by default one vehicle, `cart`, at `nw`.
 
     Parameters

@@ -77,9 +77,9 @@ def rehearse(
     from muster.scenarios.play.rehearsal_fields import ignored_in, sensors_of
     from muster.scenarios.play.slow_heartbeats import require_no_faults
     from muster.scenarios.shifts.run import rehearse_stage
-    from muster.simulation.campaign import sum_up
     from muster.simulation.crew import results_of
     from muster.simulation.injector import FAULT_MARK
+    from muster.simulation.result import sum_up
 
     file = find_config(scenario, 'scenarios')
     stage = read_scenario(file)

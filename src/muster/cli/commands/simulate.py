@@ -40,10 +40,9 @@ from muster.runtime.processes.stop_signals import StopSignals
 if TYPE_CHECKING:
     from muster.scenarios.shifts.cases import Case
     from muster.scenarios.shifts.shift import Shift
-    from muster.simulation.campaign import CampaignResult
     from muster.simulation.consensus.campaign import GroupCampaignResult
     from muster.simulation.consensus.run import GroupResult
-    from muster.simulation.run import RunResult
+    from muster.simulation.result import CampaignResult, RunResult
 
 DEFAULT_SEEDS = range(200)
 TEAM_ROBOTS, TEAM_SECONDS = 5, 60.0
@@ -267,7 +266,7 @@ def simulate(
 
 
 def _missed(result: CampaignResult | GroupCampaignResult) -> tuple[str, ...]:
-    from muster.simulation.campaign import CampaignResult
+    from muster.simulation.result import CampaignResult
 
     return result.missed if isinstance(result, CampaignResult) else ()
 
@@ -276,7 +275,7 @@ def _save(file: Path, failure: RunResult | GroupResult, runs: _Runs) -> None:
     from muster.scenarios.shifts.generator import draw_shift
     from muster.scenarios.shifts.shift_file import shift_text
     from muster.scenarios.shifts.sweep import as_played
-    from muster.simulation.run import RunResult
+    from muster.simulation.result import RunResult
 
     assert isinstance(failure, RunResult)
     shift = as_played(draw_shift(failure.seed, runs.robots, runs.seconds), failure)
@@ -300,7 +299,7 @@ def _write(folder: Path, shift: Shift) -> None:
 def _replay(file: Path, trace: bool, as_json: bool) -> ExitCode:
     from muster.scenarios.shifts.run import run_shift
     from muster.scenarios.shifts.shift_file import read_shift
-    from muster.simulation.campaign import sum_up
+    from muster.simulation.result import sum_up
 
     shift, began = read_shift(file), time.monotonic()
     prepare_kernels()
@@ -357,7 +356,7 @@ def _search(
 
 
 def _summary(result: CampaignResult | GroupCampaignResult) -> str:
-    from muster.simulation.campaign import CampaignResult
+    from muster.simulation.result import CampaignResult
 
     if isinstance(result, CampaignResult):
         return team_summary(result)
@@ -365,7 +364,7 @@ def _summary(result: CampaignResult | GroupCampaignResult) -> str:
 
 
 def _failure(failure: RunResult | GroupResult, runs: _Runs) -> str:
-    from muster.simulation.run import RunResult
+    from muster.simulation.result import RunResult
 
     if runs.group in ON_SITES:
         which = f'--group {runs.group}' + f' --robots {runs.robots}' * bool(runs.robots)

@@ -10,8 +10,8 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from muster.simulation.campaign import CampaignResult
     from muster.simulation.consensus.campaign import GroupCampaignResult
+    from muster.simulation.result import CampaignResult
 
 TRACE_LINES = 60
 SHOWN_PAIRS = 3
@@ -56,7 +56,7 @@ def group_summary(result: GroupCampaignResult) -> str:
         f'{_wrapped("client requests", result.requests)}\n'
         f'{_wrapped("faults and operator actions", result.bites)}\n'
         '  longest time for a group to converge after its last fault: '
-        f'{result.worst_recovery_s} s'
+        f'{result.recovery_s} s'
     )
 
 

@@ -21,8 +21,8 @@ from muster.runtime.site_traffic import spots_of
 from muster.scenarios.campaigns.measuring import CHARGING, DOWN, EMPTY, WORK, Usage
 from muster.simulation.bodies.base import is_charge, is_errand
 from muster.simulation.bodies.executor_body import ExecutorBody
-from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.robot import SimulatedRobot
+from muster.simulation.simulated_run import SimulatedRun
 
 AT_PLACE_M = 1.0
 """[m] from a stop within which a robot occupies it."""
@@ -47,7 +47,7 @@ class _State(NamedTuple):
 class ActivitySampler:
     """Looks at the robots of one run."""
 
-    def __init__(self, run: GivenTeamRun, world: World) -> None:
+    def __init__(self, run: SimulatedRun, world: World) -> None:
         self._run, self._world = run, world
         self._places = {name: world.pose_of(name) for name in world.places}
         self._docks = len(world.docks())

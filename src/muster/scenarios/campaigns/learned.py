@@ -48,7 +48,7 @@ from muster.simulation.bodies.battery import G1_BATTERY
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.pacing import Pacing
 from muster.simulation.bodies.physique import G1
-from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.simulated_run import SimulatedRun
 
 REMEDY = 'write it with `muster learning status --json`, after the team has done some tasks'
 RETRY_S = 0.1
@@ -217,7 +217,7 @@ def _fields(value: object) -> dict[str, Any]:
     return dict(value) if isinstance(value, dict) else {}
 
 
-def embody(run: GivenTeamRun, team: Team, learned: Learned | None) -> None:
+def embody(run: SimulatedRun, team: Team, learned: Learned | None) -> None:
     """Give the bodies of a run that has not started a G1's physique, and the learned pace."""
     values = learned.parameters if learned else {}
     parameters = {name: Parameter(value, 1.0) for name, value in values.items()}

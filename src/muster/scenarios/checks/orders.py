@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from muster.core.operations.table import operation_of
 from muster.core.types import Pose2D, Request, RequestId, RobotId, SetLane
-from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.simulated_run import SimulatedRun
 
 NEWS_S = 60.0
 """[s] for which the team may still take a robot to be where it was before it was located."""
@@ -30,7 +30,7 @@ def lane_name(a: str, b: str) -> str:
 class Orders:
     """An order may be in force from when it is sent until its end has been accepted."""
 
-    def __init__(self, run: GivenTeamRun) -> None:
+    def __init__(self, run: SimulatedRun) -> None:
         self.in_workshop: set[RobotId] = set()
         self.moved_loads: set[str] = set()
         """Those that people have moved or taken off the site."""

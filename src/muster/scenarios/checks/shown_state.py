@@ -17,8 +17,8 @@ from muster.core.types import RobotId
 from muster.dashboard.banners import banners_of
 from muster.invariants.record import Record
 from muster.scenarios.virtual.observer import VirtualObserver, pass_on
-from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.referees.judge import Judge
+from muster.simulation.simulated_run import SimulatedRun
 
 LOOK_S = 1.0
 DELAY_S = 8.0
@@ -30,7 +30,7 @@ MOST_CLIENTS = 4
 class ShownStateChecker(Judge):
     """Watches one run by itself."""
 
-    def __init__(self, run: GivenTeamRun, observer: VirtualObserver) -> None:
+    def __init__(self, run: SimulatedRun, observer: VirtualObserver) -> None:
         self.found: list[str] = []
         """The false claims that have outlasted `DELAY_S`."""
         self._run, self._observer = run, observer

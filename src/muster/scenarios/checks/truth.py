@@ -27,11 +27,11 @@ from muster.scenarios.checks.orders import Orders, lane_name
 from muster.scenarios.checks.track import Track
 from muster.simulation.bodies.base import is_charge
 from muster.simulation.bodies.kinematic import KinematicBody
-from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.referees.checker import is_on_the_spot
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.people import HOLDS_UP_M
 from muster.simulation.referees.rules import is_in_force
+from muster.simulation.simulated_run import SimulatedRun
 
 PERIOD_S = 1.0
 STALE_S = 20.0
@@ -120,7 +120,7 @@ ROUTINE = (Fact.AT_WORK, Fact.STALLED, Fact.STANDING, Fact.LOADED, Fact.UNTRIED,
 class Truth:
     """Call `update` every `PERIOD_S`."""
 
-    def __init__(self, run: GivenTeamRun, orders: Orders, foreign: Container[str]) -> None:
+    def __init__(self, run: SimulatedRun, orders: Orders, foreign: Container[str]) -> None:
         assert run.traffic.crowd is not None
         self.run, self.orders, self.world = run, orders, run.terrain.world
         """The team's version of the site, which also has the places of earlier versions."""

@@ -44,9 +44,10 @@ from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.faults import Fault
-from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.given_team import GivenTeam
 from muster.simulation.injector import FAULT_MARK
-from muster.simulation.run import RunResult
+from muster.simulation.result import RunResult
+from muster.simulation.simulated_run import SimulatedRun
 from muster.simulation.vehicles.fleet import VehicleSetup
 
 RUN = 'rehearsal'
@@ -148,7 +149,7 @@ class Rehearsal:
                 pose_error_m=sensors.pose_error_m,
                 pose_lag_s=sensors.pose_lag_s,
             )
-        self.team_run = self._run = GivenTeamRun(team, seed, scenario.time_limit_s, faults)
+        self.team_run = self._run = SimulatedRun(team, seed, scenario.time_limit_s, faults)
         """The simulated team, to look at."""
         self._run.is_over = self._is_over
         if scenario.loads:

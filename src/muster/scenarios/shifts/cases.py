@@ -20,11 +20,10 @@ from muster.core.types import RequestId, RobotId, Stop, Submit, TaskSpec
 from muster.scenarios.shifts.run import run_shift
 from muster.scenarios.shifts.shift import Event, Happening, Shift
 from muster.simulation import faults
-from muster.simulation.campaign import CampaignResult, sum_up
 from muster.simulation.crew import results_of
 from muster.simulation.floors.generator import Site, draw_site
 from muster.simulation.floors.rule_generator import equipment, with_rules
-from muster.simulation.run import RunResult
+from muster.simulation.result import CampaignResult, RunResult, sum_up
 from muster.simulation.shrink import promise_of, shrink_schedule
 from muster.simulation.vehicles import generator
 from muster.simulation.vehicles.fleet import VehicleSetup

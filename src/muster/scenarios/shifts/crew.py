@@ -20,8 +20,9 @@ from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.computer_faults import AnyFault
 from muster.simulation.faults import LiftRecall, SilentBuilding
-from muster.simulation.injector import AnyFault, middle
+from muster.simulation.injector import middle
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.rules import polygon_distance
 from muster.simulation.vehicles.faults import VehicleTrouble

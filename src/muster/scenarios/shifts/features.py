@@ -14,7 +14,7 @@ from typing import Any
 import msgspec
 
 from muster.scenarios.shifts.shift import Moment, Situation
-from muster.simulation.run import RunResult
+from muster.simulation.result import RunResult
 
 LABEL = 'feature'
 """The label by which a task names the feature that has ordered it."""

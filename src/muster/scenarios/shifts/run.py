@@ -36,9 +36,10 @@ from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
 from muster.scenarios.shifts.shift_file import shift_in, stage_of
 from muster.scenarios.shifts.situations import SituationWatch
 from muster.simulation.clock import NODE_TIME_S
+from muster.simulation.computer_faults import AnyFault
 from muster.simulation.faults import Crash, LiftRecall, SilentBuilding
-from muster.simulation.injector import AnyFault
-from muster.simulation.run import RunResult
+from muster.simulation.operators.staff import Staff
+from muster.simulation.result import RunResult
 from muster.simulation.vehicles.faults import FleetFault
 
 UNLOADS_S = 5.0
@@ -70,6 +71,7 @@ class ShiftRun(Rehearsal):
         self.team = self.team_run
         self.team.limit_waits(not shift.operator_s)
         self.team.draw_computers()
+        Staff(self.team)
         self.shown = ShownStateChecker(self.team, link.observer)
         self.crew = Crew(self, stage)
         self._watch = SituationWatch(self.referee.truth, self.referee.waits)

@@ -33,10 +33,9 @@ from muster.scenarios.shifts.features import FEATURES, exercised, features_of, p
 from muster.scenarios.shifts.generator import draw_shift
 from muster.scenarios.shifts.run import run_shift
 from muster.scenarios.shifts.shift import Event, Shift, Situation
-from muster.simulation.campaign import CampaignResult, sum_up
 from muster.simulation.crew import results_of
 from muster.simulation.referees.exemptions import Exemption
-from muster.simulation.run import RunResult
+from muster.simulation.result import CampaignResult, RunResult, sum_up
 from muster.simulation.shrink import shrink_failure
 
 SHRINK_S = 300.0

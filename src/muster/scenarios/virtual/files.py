@@ -20,7 +20,7 @@ from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.text_file import decode
 from muster.runtime.files.world_file import World
 from muster.runtime.site_listing import SiteListing, site_listing
-from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.simulated_run import SimulatedRun
 from muster.sites.versions import prepare_version, read_version
 
 CLIENT = ''
@@ -30,7 +30,7 @@ CLIENT = ''
 class VirtualFiles:
     """A copy takes one call of `exchange`, and needs a holder whose process runs."""
 
-    def __init__(self, run: GivenTeamRun, stage: Stage) -> None:
+    def __init__(self, run: SimulatedRun, stage: Stage) -> None:
         self.contents: dict[str, bytes] = {}
         self.holders: defaultdict[str, set[RobotId]] = defaultdict(set)
         """Both are by hash."""

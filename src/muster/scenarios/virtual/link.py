@@ -30,7 +30,7 @@ from muster.runtime.storage.archive import IN_MEMORY, NO_ARCHIVE, ArchiveFile, F
 from muster.scenarios.virtual.files import CLIENT, VirtualFiles
 from muster.scenarios.virtual.observer import VirtualObserver
 from muster.simulation.bodies.executor_body import ExecutorBody
-from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.simulated_run import SimulatedRun
 
 EXCHANGE_S = 0.2
 """[s] between two exchanges of files."""
@@ -41,7 +41,7 @@ class VirtualLink(Link):
 
     observer: VirtualObserver
 
-    def __init__(self, run: GivenTeamRun, stage: Stage) -> None:
+    def __init__(self, run: SimulatedRun, stage: Stage) -> None:
         super().__init__(lambda: run.agenda.now)
         self.run = run
         self.observer = VirtualObserver(run)

@@ -20,7 +20,7 @@ from muster.core.hierarchy.host import Host
 from muster.core.remedy_lists import AlertRemedies, RemedyList
 from muster.core.types import RobotId
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
-from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.simulated_run import SimulatedRun
 
 
 class Published(NamedTuple):
@@ -50,7 +50,7 @@ def pass_on(published: Iterable[Published], state: TeamState) -> None:
 class VirtualObserver(TeamState):
     """It hears all robots that have any radio. Call `look` before reading it."""
 
-    def __init__(self, run: GivenTeamRun) -> None:
+    def __init__(self, run: SimulatedRun) -> None:
         super().__init__(lambda: run.agenda.now, run.robots)
         self._run = run
         self._raised_by: dict[tuple[RobotId, str], object] = {}

@@ -15,11 +15,11 @@ from muster.dashboard.fallbacks import STAND_IN, Fallback, FallbackLog, of_attem
 from muster.execution.skills import SkillStep
 from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.team_file import SkillEntry, Team
-from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.referees.checker import bodies_of
+from muster.simulation.simulated_run import SimulatedRun
 
 
-def watch_fallbacks(run: GivenTeamRun, team: Team, runnable: Collection[str]) -> FallbackLog:
+def watch_fallbacks(run: SimulatedRun, team: Team, runnable: Collection[str]) -> FallbackLog:
     """A log that fills while the run is played. `runnable` are the kinds whose real skills run."""
     log, on_report, on_ended = FallbackLog(), run.shared.on_report, run.on_ended
 

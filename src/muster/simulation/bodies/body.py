@@ -19,22 +19,21 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, RobotId, TaskId
 from muster.execution.fencing import Fence
 from muster.simulation.agenda import Agenda
-from muster.simulation.bodies.base import COMMAND_TIMEOUT_S as COMMAND_TIMEOUT_S
-from muster.simulation.bodies.base import SENSE_S, ProcessLink, SimulatedBody, is_charge, is_errand
+from muster.simulation.bodies.base import (
+    COMMAND_TIMEOUT_S,
+    SENSE_S,
+    ProcessLink,
+    SimulatedBody,
+    is_charge,
+    is_errand,
+)
 from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.timed import ANY_S, APPROACH_S, FAILURE_RATE, THRIFT
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.referee import Referee
 
 STOP_S = (0.02, 0.2)
 """A body on its legs does not stand still at once."""
-FAILURE_RATE = 0.05
-"""Share of attempts that fail through the task, and of charges that find no contact."""
-APPROACH_S = (0.2, 2.0)
-"""To a dock."""
-ANY_S = (0.5, 8.0)
-"""[s] of an attempt at whatever."""
-THRIFT = (0.5, 1.0)
-"""Share of the energy planned for it that an attempt really takes."""
 
 
 @dataclass

@@ -27,7 +27,6 @@ from muster.execution.skills import BodyView, Skill, SkillFactory, SkillStep, Tr
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import is_charge, is_errand
 from muster.simulation.bodies.battery import Battery
-from muster.simulation.bodies.body import ANY_S, APPROACH_S, FAILURE_RATE, THRIFT
 from muster.simulation.bodies.executor_body import REACTION_S, ExecutorBody, Setting
 from muster.simulation.bodies.stand_in import VisitStops
 from muster.skills.fitness import failed
@@ -40,6 +39,14 @@ LONGEST_STEP_S = 0.2
 AT_STOP_S = 5.0
 """[s] of work at a stop, before a random attempt is scaled to its drawn duration."""
 AT_M = 1e-6
+FAILURE_RATE = 0.05
+"""Share of attempts that fail through the task, and of charges that find no contact."""
+APPROACH_S = (0.2, 2.0)
+"""To a dock."""
+ANY_S = (0.5, 8.0)
+"""[s] of an attempt at whatever."""
+THRIFT = (0.5, 1.0)
+"""Share of the energy planned for it that an attempt really takes."""
 
 
 class TimedWalker:

@@ -6,13 +6,14 @@ fails, which is run again with ever fewer faults."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 
 import msgspec
 
 from muster.simulation import shrink
 from muster.simulation.consensus.run import SECONDS, GroupResult, GroupRun
 from muster.simulation.crew import results_of
+from muster.simulation.result import OnProgress, add_to
 
 
 class GroupCampaignResult(msgspec.Struct, frozen=True, kw_only=True):
@@ -26,7 +27,8 @@ class GroupCampaignResult(msgspec.Struct, frozen=True, kw_only=True):
     commands: int = 0
     requests: dict[str, int] = {}
     bites: dict[str, int] = {}
-    worst_recovery_s: float = 0.0
+    recovery_s: float = msgspec.field(default=0.0, name='worst_recovery_s')
+    """The longest."""
 
 
 def run_group_campaign(
@@ -34,7 +36,7 @@ def run_group_campaign(
     members: int | None = None,
     seconds: float = SECONDS,
     jobs: int = 1,
-    on_progress: Callable[[int, GroupResult], None] = lambda done, result: None,
+    on_progress: OnProgress = lambda done, result: None,
     scheduler: str = '',
 ) -> GroupCampaignResult:
     """Run a group once per seed, until the seeds end or a run fails.
@@ -43,29 +45,12 @@ def run_group_campaign(
     ----------
     members : by default a run's seed decides.
     jobs : processes to spread the runs over.
-    on_progress : called after every run with the number of runs so far and its result.
     scheduler : address of a Dask scheduler, whose workers are used instead.
     """
-    total = GroupCampaignResult()
-    runs = ((seed, members, seconds) for seed in seeds)
-    for result in results_of(_run_one, runs, jobs, scheduler):
-        total = GroupCampaignResult(
-            runs=total.runs + 1,
-            events=total.events + result.events,
-            elections=total.elections + result.elections,
-            commands=total.commands + result.commands,
-            requests=_added(total.requests, result.requests),
-            bites=_added(total.bites, result.bites),
-            worst_recovery_s=max(total.worst_recovery_s, result.recovery_s),
-        )
-        on_progress(total.runs, result)
-        if result.violation:
-            return msgspec.structs.replace(total, failure=shrink_group_failure(result))
-    return total
-
-
-def _added(one: dict[str, int], other: dict[str, int]) -> dict[str, int]:
-    return {name: one.get(name, 0) + other.get(name, 0) for name in sorted(one | other)}
+    runs = results_of(_run_one, ((seed, members, seconds) for seed in seeds), jobs, scheduler)
+    total = add_to(GroupCampaignResult(), runs, on_progress)
+    shrunk = total.failure and shrink_group_failure(total.failure)
+    return msgspec.structs.replace(total, failure=shrunk)
 
 
 def shrink_group_failure(result: GroupResult) -> GroupResult:

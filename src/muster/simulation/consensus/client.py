@@ -9,25 +9,23 @@ It knows three ends of a request, as every client should: done, definitely not d
 
 from __future__ import annotations
 
-import math
 import random
 from collections import Counter
 from collections.abc import Callable
-from dataclasses import replace
 from functools import partial
+from typing import NamedTuple
 
-from muster.invariants.linearizability import UNKNOWN, Operation
-from muster.invariants.linearizability import Unknown as Nothing
-from muster.invariants.registers import (
+from muster.simulation.consensus.key_values import (
     Append,
+    Command,
     CompareAndSet,
     Read,
     RegisterAnswer,
     RegisterRequest,
     Write,
+    encode_command,
     value_after,
 )
-from muster.simulation.consensus.key_values import Command, encode_command
 from muster.simulation.consensus.member import GroupSurroundings
 
 KEYS = ('x', 'y', 'z')
@@ -42,6 +40,15 @@ LONGEST = 200
 """A text that has become longer is written anew."""
 
 
+class Answered(NamedTuple):
+    """A command with its answer, and how far the log was committed at its start and its end."""
+
+    command: Command
+    answer: RegisterAnswer
+    asked_at: int
+    answered_at: int
+
+
 class Client:
     """One client.
 
@@ -53,10 +60,9 @@ class Client:
     def __init__(
         self, name: str, rng: random.Random, shared: GroupSurroundings, until_s: float
     ) -> None:
-        self.history: list[Operation] = []
-        """What was not definitely refused."""
-        self.done: list[Command] = []
-        """The commands that were answered."""
+        self.answered: list[Answered] = []
+        self.refused: set[Command] = set()
+        """The commands that no member has tried."""
         self.ends: Counter[str] = Counter()
         """How requests have ended."""
         self.is_finished = False
@@ -72,10 +78,8 @@ class Client:
         """Counts what it waits for, so that a time-out of something else is ignored."""
         self._command: Command | None = None
         """The one that awaits its answer."""
-        self._invoked = 0.0
+        self._asked_at = 0
         self._was_sent = False
-        self._given_up: list[int] = []
-        """Positions in the history of what may still take effect."""
         self._seen = dict.fromkeys(KEYS, '')
         self._is_finishing = False
         self._last_reads = list(KEYS)
@@ -89,15 +93,12 @@ class Client:
     def on_answer(self, command: Command, answer: RegisterAnswer) -> None:
         if command != self._command:
             return
-        self.done.append(command)
+        committed = self._shared.referee.agreement.committed_index
+        self.answered.append(Answered(command, answer, self._asked_at, committed))
         self._seen[command.key] = value_after(str(answer), command.request)
         if self._is_finishing:
             self._last_reads.pop()
-        # The store drops older commands from now on: they have had their effect, or never will.
-        for place in self._given_up:
-            self.history[place] = replace(self.history[place], returned=self._shared.agenda.now)
-        self._given_up.clear()
-        self._end(command, 'read' if isinstance(command.request, Read) else 'done', answer)
+        self._end('read' if isinstance(command.request, Read) else 'done')
 
     # What it does
 
@@ -126,7 +127,7 @@ class Client:
         self._asked += 1
         self._command = Command(self._name, self._asked, key, request)
         self._attempts, self._was_sent = 0, False
-        self._invoked = self._shared.agenda.now
+        self._asked_at = self._shared.referee.agreement.committed_index
         self._attempt(self._command)
 
     def _attempt(self, command: Command) -> None:
@@ -154,21 +155,15 @@ class Client:
         if self._attempts < ATTEMPTS or self._is_finishing:
             self._attempt(command)
         elif not self._was_sent:
-            self._end(command, 'not sent', None)
+            self.refused.add(command)
+            self._end('not sent')
         elif isinstance(command.request, Read):
-            self._end(command, 'read given up', None)
+            self._end('read given up')
         else:
-            self._given_up.append(len(self.history))
-            self._end(command, 'unknown', UNKNOWN)
+            self._end('unknown')
 
-    def _end(self, command: Command, how: str, answer: RegisterAnswer | Nothing | None) -> None:
-        """Write down how the request has ended; with the answer None it leaves no trace."""
+    def _end(self, how: str) -> None:
         self.ends[how] += 1
-        if answer is not None:
-            end = math.inf if answer is UNKNOWN else self._shared.agenda.now
-            self.history.append(
-                Operation(self._name, command.key, command.request, answer, self._invoked, end)
-            )
         self._command = None
         self._wait(self._rng.expovariate(1 / PAUSE_S), self._go_on)
 

@@ -1,18 +1,58 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The state machine that the group hosts: texts by key, with the requests that the checker of
-histories has a model of.
+"""The state machine that the group hosts: texts by key, which clients read, write, compare and
+set, and append to.
 
 Reads are commands too. Like the ledger, it recognises a command that is proposed again.
 """
 
 from __future__ import annotations
 
+from typing import TypeAlias
+
 import msgspec
 
 from muster.core.types import UNREADABLE, ProtocolError
-from muster.invariants.registers import RegisterAnswer, RegisterRequest, Write, value_after
+
+
+class Read(msgspec.Struct, frozen=True, tag='read'):
+    """Answered by the value."""
+
+
+class Write(msgspec.Struct, frozen=True, tag='write'):
+    """Answered by True."""
+
+    value: str
+
+
+class CompareAndSet(msgspec.Struct, frozen=True, tag='compare_and_set'):
+    """Answered by the value before, which is the new one now if it was as expected."""
+
+    expected: str
+    value: str
+
+
+class Append(msgspec.Struct, frozen=True, tag='append'):
+    """Answered by the value before."""
+
+    text: str
+
+
+RegisterRequest: TypeAlias = Read | Write | CompareAndSet | Append
+RegisterAnswer: TypeAlias = str | bool
+
+
+def value_after(value: str, request: RegisterRequest) -> str:
+    """Return what a key holds after a request, if it held some value before."""
+    match request:
+        case Write(value=new):
+            return new
+        case CompareAndSet(expected=expected, value=new) if value == expected:
+            return new
+        case Append(text=text):
+            return value + text
+    return value
 
 
 class Command(msgspec.Struct, frozen=True, array_like=True):

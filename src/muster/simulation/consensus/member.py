@@ -29,12 +29,16 @@ from muster.core.raft import (
     Snapshot,
     StateChange,
 )
-from muster.core.types import RobotId
-from muster.invariants.registers import RegisterAnswer
+from muster.core.types import GroupId, RobotId
 from muster.simulation.agenda import Agenda
 from muster.simulation.clock import Clock
 from muster.simulation.consensus.group_commit import Batch, GroupCommit
-from muster.simulation.consensus.key_values import Command, KeyValues, decode_command
+from muster.simulation.consensus.key_values import (
+    Command,
+    KeyValues,
+    RegisterAnswer,
+    decode_command,
+)
 from muster.simulation.consensus.referee import DIGEST_EVERY, GroupReferee
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
@@ -89,6 +93,10 @@ class Member:
         return self.config.me
 
     @property
+    def disks(self) -> dict[GroupId, Disk[Record]]:
+        return {'': self.disk}
+
+    @property
     def is_running(self) -> bool:
         return self.node is not None and not self.is_paused
 
@@ -128,7 +136,7 @@ class Member:
         self.disk.crash()
         self.shared.referee.crashed(self.name)
 
-    def pause(self) -> None:
+    def stall(self) -> None:
         """Freeze the process (SIGSTOP); the world and its clock go on."""
         if self.node is not None and not self.is_paused:
             self.shared.bites['pauses'] += 1
@@ -244,13 +252,13 @@ class Member:
             self._sent += 1
             hear = partial(self.shared.members[recipient].hear, self.name, self._sent, message)
             self.shared.network.carry(self.name, recipient, hear)
+        referee.observe(self.name, node, self.clock)
         if ready.snapshot is not None:
             self._restore(node, ready.snapshot)
         for entry in ready.committed:
             self._apply(entry)
         for change in ready.changes:
             self._note(change)
-        referee.observe(self.name, node, self.clock)
         if self.applied_index - node.log.snapshot.index >= self.config.compact_every:
             self._compact(node)
 

@@ -6,9 +6,7 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Callable
 from functools import partial
-from typing import TypeVar
 
 from muster.core.raft import (
     HardState,
@@ -19,6 +17,7 @@ from muster.core.raft import (
 )
 from muster.core.raft.membership import Membership
 from muster.core.types import RobotId
+from muster.simulation.computer_faults import AnyFault, ComputerFaults, Repair
 from muster.simulation.consensus.faults import (
     Absence,
     ClockDrift,
@@ -31,25 +30,14 @@ from muster.simulation.consensus.faults import (
 )
 from muster.simulation.consensus.member import GroupSurroundings, Member
 from muster.simulation.consensus.stored import Stored
-from muster.simulation.faults import (
-    BadWeather,
-    Crash,
-    DeafLink,
-    DiskFailure,
-    Partition,
-    SlowDisk,
-    Stall,
-)
 
 ASK_AGAIN_S = 0.1
 MOST_VOTERS = 7
 UNUSED_TERM = 1_000_000
 """That no election reaches: a repaired log begins there."""
 
-Disturbance = TypeVar('Disturbance', Partition, DeafLink, BadWeather)
 
-
-class Nemesis:
+class Nemesis(ComputerFaults[Member]):
     """Does harm, mends it, and asks for changes at the worst moments.
 
     Parameters
@@ -58,71 +46,41 @@ class Nemesis:
     """
 
     def __init__(self, shared: GroupSurroundings, drift: float) -> None:
+        super().__init__(shared.agenda, shared.network, shared.members, shared.tell)
         self._shared = shared
         self._drift = drift
         self.absent: RobotId = ''
         """Who will not come back."""
 
-    def inflict(self, fault: GroupFault) -> None:
-        members = self._shared.members
-        self._shared.tell(f'fault {fault}')
+    def inject(self, fault: GroupFault) -> None:
+        """Have a fault begin now."""
+        self._note(f'fault {fault}')
         fault = with_leader(fault, self._newest_leader())
+        self._keep(fault, self._begin(fault))
+
+    def _begin(self, fault: AnyFault) -> Repair | None:
+        members = self._shared.members
         match fault:
-            case Crash():
-                patience_s = 1.0 if fault.in_mid_write else 0.0
-                self._crash(fault, self._shared.agenda.now + patience_s)
-            case Stall(robot=name):
-                members[name].pause()
-                self._later(fault, members[name].resume)
-            case SlowDisk(robots=names, sync_s=sync_s):
-                self._slow_disks(names, sync_s)
-                self._later(fault, lambda: self._slow_disks(names, 0.0))
             case DiskHang(members=names, at=at, lasts_s=lasts_s):
                 for name in names:
                     disk = members[name].disk
                     disk.held_until = max(disk.held_until, at + lasts_s)
-            case DiskFailure(robot=name):
-                members[name].disk.is_broken = True
-                self._later(fault, lambda: self._mend(members[name]))
             case DiskLoss(member=name, kept=kept):
                 self._shared.bites['disks that lost acknowledged records'] += 1
                 self._lose(members[name], kept)
-                self._later(fault, members[name].boot)
+                return members[name].boot
             case ClockDrift(member=name, share=share):
                 before = members[name].clock.rate
                 members[name].set_rate(1.0 + share * self._drift)
                 self._shared.bites['clock rates changed'] += 1
-                self._later(fault, lambda: members[name].set_rate(before))
-            case Partition():
-                self._place(self._shared.network.partitions, fault)
-            case DeafLink():
-                self._place(self._shared.network.deaf_links, fault)
-            case BadWeather():
-                self._place(self._shared.network.weather, fault)
+                return partial(members[name].set_rate, before)
             case MembershipChange() | Transfer():
                 self._ask(fault)
             case Absence(draw=draw):
                 self._remove_for_good(draw)
-
-    def _later(self, fault: GroupFault, mend: Callable[[], None]) -> None:
-        def end() -> None:
-            self._shared.tell(f'over: {fault}')
-            mend()
-
-        self._shared.agenda.after(fault.lasts_s, end)
-
-    def _place(self, active: list[Disturbance], fault: Disturbance) -> None:
-        active.append(fault)
-        self._later(fault, lambda: active.remove(fault))
-
-    def _slow_disks(self, names: tuple[RobotId, ...], sync_s: float) -> None:
-        for name in names:
-            self._shared.members[name].disk.sync_s = sync_s
-
-    def _mend(self, member: Member) -> None:
-        member.disk.is_broken = False
-        member.crash()
-        member.boot()
+            case _:
+                return super()._begin(fault)
+        return None
 
     def _lose(self, member: Member, kept: float) -> None:
         member.crash()
@@ -145,16 +103,6 @@ class Nemesis:
             self.absent = membership.voters[draw % len(membership.voters)]
             self._shared.bites['voters that never came back'] += 1
             members[self.absent].crash()
-
-    def _crash(self, fault: Crash, at_the_latest: float) -> None:
-        doomed = [self._shared.members[name] for name in fault.robots]
-        agenda = self._shared.agenda
-        if agenda.now < at_the_latest and not any(one.disk.is_writing for one in doomed):
-            agenda.after(0.001, partial(self._crash, fault, at_the_latest))
-            return
-        for member in doomed:
-            member.crash()
-            self._later(fault, member.boot)
 
     def _newest_leader(self) -> RobotId:
         """Who leads; of several the newest, and anybody if there is none."""

@@ -17,11 +17,8 @@ import msgspec
 from muster.core.raft import RaftConfig, Record
 from muster.core.raft.membership import Membership
 from muster.core.raft.timing import LAN, WIFI, Timing
-from muster.core.types import MusterError
-from muster.invariants.linearizability import find_anomaly
-from muster.invariants.registers import REGISTER
-from muster.simulation.agenda import Agenda
 from muster.simulation.clock import Clock
+from muster.simulation.consensus.answers import check_answers
 from muster.simulation.consensus.client import Client
 from muster.simulation.consensus.faults import GroupFault, draw_schedule
 from muster.simulation.consensus.key_values import Command, decode_command
@@ -31,7 +28,7 @@ from muster.simulation.consensus.referee import GroupReferee
 from muster.simulation.consensus.stored import Stored
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
-from muster.simulation.referees.referee import InvariantViolationError
+from muster.simulation.seeded_run import SeededRun
 
 SIZES = (1, 3, 5, 7)
 SPARES = 2
@@ -71,7 +68,7 @@ class GroupResult(msgspec.Struct, frozen=True, kw_only=True):
     """From the last fault until the group had come together and had answered everybody."""
 
 
-class GroupRun:
+class GroupRun(SeededRun):
     """A group, its clients and its nemesis. Use once.
 
     Parameters
@@ -87,48 +84,40 @@ class GroupRun:
         seconds: float = SECONDS,
         faults: Sequence[GroupFault] | None = None,
     ) -> None:
-        self.seed, self.seconds = seed, seconds
+        super().__init__(seed)
+        self.seconds = seconds
         self.size = size_of(seed) if members is None else members
         names = tuple(f'm{number}' for number in range(1, self.size + SPARES + 1))
         self.faults = tuple(
-            draw_schedule(self._stream('faults'), names[: self.size], names[self.size :], seconds)
+            draw_schedule(self.stream('faults'), names[: self.size], names[self.size :], seconds)
             if faults is None
             else faults
         )
-        self.trace: list[str] = []
-        self.agenda = Agenda()
-        self.bites: Counter[str] = Counter()
         self.referee = GroupReferee(self.agenda, self.bites, Membership(names[: self.size]))
         self.members: dict[str, Member] = {}
         self.shared = GroupSurroundings(
             self.agenda,
-            Network(self.agenda, self._stream('network'), self.bites),
+            Network(self.agenda, self.stream('network'), self.bites),
             self.referee,
             self.members,
             self.bites,
-            self._tell,
+            self.note,
         )
         self._recovery_s = 0.0
-        rng = self._stream('group')
+        rng = self.stream('group')
         drift = rng.choice((0.001, 0.05, 0.4))
         self._build(names, drift, rng)
         self.nemesis = Nemesis(self.shared, drift)
         self.clients = [
-            Client(name, self._stream(f'client {name}'), self.shared, seconds)
+            Client(name, self.stream(f'client {name}'), self.shared, seconds)
             for name in 'abcde'[: rng.randint(2, 5)]
         ]
 
     def run(self) -> GroupResult:
         """Run to the end, or to the first violation."""
-        violation = ''
-        try:
-            self._run()
-        except InvariantViolationError as error:
-            violation = str(error)
-        except (MusterError, AssertionError) as error:
-            violation = f'{type(error).__name__} at {self.agenda.now:.3f} s: {error}'
+        violation = self._violation_in(self._run)
         if violation:
-            self._tell(violation)
+            self.note(violation)
         requests = sum((client.ends for client in self.clients), Counter[str]())
         return GroupResult(
             seed=self.seed,
@@ -139,7 +128,7 @@ class GroupRun:
             trace=tuple(self.trace),
             events=self.agenda.count,
             elections=sum(member.elections for member in self.members.values()),
-            commands=len(self._commands()),
+            commands=len({*self._commands().values()}),
             requests=dict(sorted(requests.items())),
             bites=dict(sorted(self.bites.items())),
             recovery_s=round(self._recovery_s, 3),
@@ -147,31 +136,21 @@ class GroupRun:
 
     def _run(self) -> None:
         for fault in self.faults:
-            self.agenda.at(fault.at, partial(self.nemesis.inflict, fault))
+            self.agenda.at(fault.at, partial(self.nemesis.inject, fault))
         for member in self.members.values():
             self.agenda.at(0.0, member.boot)
         for client in self.clients:
             client.start()
         self.agenda.run(self.seconds)
-        self._tell('the faults are over')
+        self.note('the faults are over')
         while reason := self._what_is_missing():
             if self.agenda.now >= self.seconds + RECOVERY_S:
                 self.referee.fail('liveness', reason)
             self.agenda.run(self.agenda.now + CHECK_S)
         self._recovery_s = self.agenda.now - self.seconds
-        self._check_done()
-        anomaly = find_anomaly(
-            (operation for client in self.clients for operation in client.history), REGISTER
-        )
-        if anomaly is not None:
-            self.referee.fail('linearizability', str(anomaly))
+        check_answers(self.clients, self._commands(), self.referee.fail)
 
     # Building
-
-    def _stream(self, name: str) -> random.Random:
-        """Random numbers for one purpose: leaving out a fault must not change the rest of a
-        run."""
-        return random.Random(f'{self.seed}/{name}')
 
     def _build(self, names: tuple[str, ...], drift: float, rng: random.Random) -> None:
         voters = names[: self.size]
@@ -194,7 +173,7 @@ class GroupRun:
                 **limits,
             )
             clock = Clock(rng.uniform(0.0, 1e5), 1.0 + rng.choice((-drift, 0.0, drift)))
-            disk: Disk[Record] = Disk(self.agenda, self._stream(f'disk {name}'), self.bites)
+            disk: Disk[Record] = Disk(self.agenda, self.stream(f'disk {name}'), self.bites)
             self.referee.stored[name] = Stored()
             disk.on_kept = partial(self.referee.kept, name)
             self.members[name] = Member(config, str(self.seed), clock, disk, self.shared)
@@ -226,21 +205,10 @@ class GroupRun:
         waiting = [client for client in self.clients if not client.is_finished]
         return f'{len(waiting)} clients wait for answers' if waiting else ''
 
-    def _check_done(self) -> None:
-        """What clients were told is done is in the log."""
-        commands = self._commands()
-        for client in self.clients:
-            for command in client.done:
-                if command not in commands:
-                    self.referee.fail('nothing lost', f'{command} was answered')
-
-    def _commands(self) -> set[Command]:
-        """The commands in the log of the group."""
+    def _commands(self) -> dict[int, Command]:
+        """The commands in the log of the group, by their index."""
         return {
-            decode_command(entry.data)
-            for entry in self.referee.agreement.committed.values()
+            index: decode_command(entry.data)
+            for index, entry in sorted(self.referee.agreement.committed.items())
             if entry.data and entry.kind == entry.kind.COMMAND
         }
-
-    def _tell(self, text: str) -> None:
-        self.trace.append(f'{self.agenda.now:9.4f} {text}')

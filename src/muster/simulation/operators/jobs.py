@@ -26,7 +26,8 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
-from muster.simulation.operators.workload import PLACES, Operators
+from muster.simulation.operators.drawn_work import PLACES
+from muster.simulation.operators.workload import Operators
 from muster.simulation.robot import Surroundings
 
 EVERY_S = 9.0

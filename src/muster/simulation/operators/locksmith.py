@@ -8,6 +8,8 @@ from __future__ import annotations
 from muster.core.trust.keyring import Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import RobotId
+from muster.simulation.computer_faults import Repair
+from muster.simulation.faults import Revocation
 from muster.simulation.robot import Surroundings
 
 
@@ -19,13 +21,15 @@ class Locksmith:
         self._keys = TeamKeys('simulated', (Key(self._secret(), 0.0),))
         self._hand_out()
 
-    def shut_out(self, robot: RobotId) -> None:
-        """The others believe it no more."""
+    def shut_out(self, fault: Revocation) -> Repair:
+        """The others believe a robot no more. Returns what lets it in again."""
+        robot = fault.robot
         self._robots[robot].is_shut_out = True
         self._keys = self._keys.revoke([robot], self._secret(), 0.0)
         self._hand_out()
+        return lambda: self._let_in(robot)
 
-    def let_in(self, robot: RobotId) -> None:
+    def _let_in(self, robot: RobotId) -> None:
         """It gets the new keys."""
         self._robots[robot].is_shut_out = False
         self._hand_out()

@@ -15,7 +15,7 @@ import msgspec
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.refusals import ID_REUSED
 from muster.core.site.roadmap import Roadmap
-from muster.core.types import RequestId, Response, Stop, Submit, TaskSpec
+from muster.core.types import RequestId, Response, RobotId, Stop, Submit, TaskSpec
 from muster.simulation.faults import OtherFiles, ReusedId
 from muster.simulation.operators.workload import REPEAT_S
 from muster.simulation.robot import SimulatedRobot, Surroundings
@@ -35,8 +35,10 @@ class Mistakes:
         self._answers: dict[RequestId, Response] = {}
         self._refusals: dict[RequestId, str] = {}
         self._accepted: Counter[RequestId] = Counter()
+        self._pass_on, shared.on_response = shared.on_response, self._answered
 
-    def answered(self, response: Response) -> None:
+    def _answered(self, robot: RobotId, response: Response) -> None:
+        self._pass_on(robot, response)
         if response.code == ID_REUSED:
             self._refusals[response.request_id] = response.reason
         else:

@@ -15,7 +15,6 @@ from functools import partial
 from muster.core.coordinator.base.recovery import recovery_records
 from muster.core.coordinator.base.replica import encode_records
 from muster.core.ledger.commands import RecoverTeam
-from muster.core.types import RobotId
 from muster.simulation.faults import LostMajority
 from muster.simulation.operators.turnover import is_in_a_path
 from muster.simulation.robot import SimulatedRobot, Surroundings
@@ -27,8 +26,7 @@ class RepairShop:
     """Inflicts `LostMajority` on a team of one squad."""
 
     def __init__(self, shared: Surroundings) -> None:
-        self.missing: set[RobotId] = set()
-        """Robots that were given up, and do not work again yet."""
+        self.missing = shared.missing
         self._shared = shared
 
     def lose_majority(self, fault: LostMajority) -> None:

@@ -1,8 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Operators: they ask for work, repeat themselves until they are answered, and sometimes after
-it."""
+"""Operators: they repeat a request until it is answered, and sometimes after that."""
 
 from __future__ import annotations
 
@@ -10,30 +9,16 @@ import math
 from collections.abc import Sequence
 from functools import partial
 
-import msgspec
-
-from muster.core.patches import patch_of
 from muster.core.types import (
-    Amend,
-    Cancel,
     Request,
     RequestId,
     Response,
     RobotId,
-    SetLane,
-    Stop,
-    Submit,
-    TakeBack,
-    TaskId,
-    TaskSpec,
 )
 from muster.simulation.robot import Surroundings
 
 REPEAT_S = 1.0
 ANSWERS_LOST = 0.1
-LATER = 0.15
-"""Share of tasks that may not begin at once."""
-PLACES = tuple(f'place_{x}{y}' for x in range(3) for y in range(3))
 
 
 class Operators:
@@ -43,12 +28,8 @@ class Operators:
         self.founders, self.until_s = founders, until_s
         self.answers: dict[RequestId, Response] = {}
         self._agenda = shared.agenda
-        self._rng, self._starts = shared.stream('operators'), shared.stream('starts')
+        self.rng = shared.stream('operators')
         self._robots = [shared.robots[name] for name in founders]
-        self._tasks: dict[TaskId, TaskSpec] = {}
-        self._asked: dict[RequestId, TaskSpec] = {}
-        self._given_up: set[RequestId] = set()
-        self._lanes_closed = 0
         self._team_ahead_s = math.nan
 
     @property
@@ -59,98 +40,18 @@ class Operators:
                 self._team_ahead_s = robot.host.time.of(robot.now()).node - self._agenda.now
         return self._agenda.now + self._team_ahead_s
 
-    def begin(self) -> None:
-        """Plan when to ask for what."""
-        rng, robots, until_s = self._rng, self._robots, self.until_s
-        count, rush_s = rng.choice(((3 * len(robots) + 3, until_s), (5 * len(robots), 5.0)))
-        for number in range(count):
-            at = rng.uniform(0.5, min(rush_s, until_s))
-            self._agenda.at(at, partial(self._ask_any, f'request_{number:02d}'))
-
     def ask(self, request: Request, is_repeat: bool = False) -> None:
         """Ask for something of the caller's choice, again and again until it is answered."""
         is_answered = request.request_id in self.answers
-        if is_answered and is_repeat and self._rng.random() < 0.7:
+        if is_answered and is_repeat and self.rng.random() < 0.7:
             return
-        hearers = self._rng.sample(self._robots, self._rng.randint(1, len(self._robots)))
+        hearers = self.rng.sample(self._robots, self.rng.randint(1, len(self._robots)))
         for robot in hearers:
-            delay = self._rng.uniform(0.001, 0.02)
+            delay = self.rng.uniform(0.001, 0.02)
             self._agenda.after(delay, partial(robot.request, request))
         self._agenda.after(REPEAT_S, partial(self.ask, request, is_repeat=True))
 
     def answered(self, response: Response) -> None:
         """An answer was published; not all of them arrive."""
-        if self._rng.random() < ANSWERS_LOST:
-            return
-        spec = self._asked.pop(response.request_id, None)
-        if response.accepted and spec is not None:
-            self._tasks[response.task_id] = spec
-        self.answers[response.request_id] = response
-
-    def give_up(self, task_id: TaskId) -> None:
-        """Cancel it, unless that has been asked for."""
-        request = Cancel(f'give_up_{task_id}', task_id)
-        if request.request_id not in self._given_up:
-            self._given_up.add(request.request_id)
-            self.ask(request)
-
-    def _ask_any(self, request_id: RequestId) -> None:
-        if self._tasks and self._rng.random() < 0.25:
-            self.ask(self._draw_change(request_id))
-        else:
-            spec = self._asked[request_id] = self._draw_spec()
-            self.ask(Submit(request_id, spec))
-
-    def _draw_change(self, request_id: RequestId) -> Request:
-        """Somebody changes their mind, or a door."""
-        rng = self._rng
-        task_id = rng.choice(list(self._tasks))
-        match rng.choice(('cancel', 'cancel', 'amend', 'take back', 'lane')):
-            case 'amend':
-                known = self._tasks[task_id]
-                same = {name: getattr(known, name) for name in ('predecessors', 'starts_with')}
-                spec = msgspec.structs.replace(self._draw_spec(), **same)
-                if len(self._tasks) % 2:
-                    return patch_of(request_id, task_id, {'priority': spec.priority})
-                return Amend(request_id, task_id, spec)
-            case 'take back':
-                return TakeBack(request_id, task_id)
-            case 'lane':
-                self._lanes_closed += 1
-                is_closed = self._lanes_closed % 2 == 1
-                return SetLane(request_id, 'place_11', 'place_12', is_closed)
-        return Cancel(request_id, task_id)
-
-    def _draw_spec(self) -> TaskSpec:
-        rng = self._rng
-        kind, stops = rng.choice((('go_to', 1), ('go_to', 2), ('inspect', 1), ('carry', 2)))
-        if rng.random() < 0.05:
-            kind = 'fly'
-        now = self.team_now
-        deadline = now + rng.uniform(2.0, 30.0) if rng.random() < 0.15 else 0.0
-        predecessors = (
-            (rng.choice(list(self._tasks)),) if self._tasks and rng.random() < 0.15 else ()
-        )
-        partner = (
-            (rng.choice(list(self._tasks)[-3:]),) if self._tasks and rng.random() < 0.1 else ()
-        )
-        start = 0.0
-        if self._starts.random() < LATER:
-            start = now + self._starts.uniform(2.0, 20.0)
-        if math.isnan(now):
-            deadline = start = 0.0  # nobody has told the time yet
-        return TaskSpec(
-            kind=kind,
-            earliest_start_s=0.0 if deadline and start >= deadline else round(start, 3),
-            stops=tuple(Stop(place=rng.choice(PLACES)) for _ in range(stops)),
-            priority=rng.choice((50, 100, 100, 200)),
-            deadline_s=round(deadline, 3),
-            predecessors=predecessors,
-            exclusive=rng.random() < 0.7,
-            requester='operator',
-            robots_needed=rng.choice((1, 1, 1, 1, 2, 2, 3)),
-            starts_with=() if predecessors else partner,
-            duration_spread_s=rng.choice((0.0, 0.0, 1.0)),
-            deadline_is_soft=bool(deadline) and rng.random() < 0.5,
-            is_critical=rng.random() < 0.2,
-        )
+        if self.rng.random() >= ANSWERS_LOST:
+            self.answers[response.request_id] = response
