@@ -17,10 +17,10 @@ from muster.cli.main import cli
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.floor import BODY_M, Floor
 from muster.runtime.files.world_file import Box, Place, Wall, World, read_world
+from muster.runtime.site_traffic import spots_of
 from muster.sites.derivation import derive_roadmap
 from muster.skills.routing import gap
 from muster_sim.worlds.disaster import disaster
-from muster_sim.worlds.narrow import mark_narrow
 from muster_sim.worlds.office import office
 from muster_sim.worlds.warehouse import warehouse
 
@@ -68,11 +68,9 @@ def test_a_fallen_robot_cuts_nothing_off_in_a_warehouse() -> None:
 
 
 @pytest.mark.parametrize('narrow', [0, 1, 2])
-def test_aisles_for_one_robot_are_marked_and_others_are_not(narrow: int) -> None:
-    world = mark_narrow(derive_roadmap(warehouse(random.Random(3), rows=5, narrow=narrow)))
-    assert len(world.zones) == narrow
-    zones = world.one_at_a_time()
-    inside = {name for name in world.places if zones.at(pose_of(world, name))}
+def test_a_warehouse_has_as_many_aisles_for_one_robot_as_asked(narrow: int) -> None:
+    world = derive_roadmap(warehouse(random.Random(3), rows=5, narrow=narrow))
+    inside = {name for name in world.places if spots_of(world).is_in_aisle(pose_of(world, name))}
     shelves = {name for name in inside if world.places[name].kind == 'shelf'}
     assert len(shelves) == 3 * narrow, 'those of the row before each such aisle'
 

@@ -303,8 +303,3 @@ def most_held(steps: Sequence[Step]) -> int:
     """Return the most loads that a robot holds at once during a mission."""
     fetches = (index for index, step in enumerate(steps) if step.kind in (PICK, CARRY))
     return max((len(open_picks(steps, index)) + 1 for index in fetches), default=0)
-
-
-def open_pick(steps: Sequence[Step], index: int) -> int | None:
-    """Return the newest of `open_picks`, or None if the robot holds nothing."""
-    return max(open_picks(steps, index), default=None)

@@ -21,7 +21,6 @@ from msgspec.structs import replace
 from muster.core.loads import CARRY, TRANSFERS, open_picks
 from muster.core.loads import DROP as DROP
 from muster.core.loads import PICK as PICK
-from muster.core.loads import open_pick as open_pick
 from muster.core.types import CONFIRM, MEET, Progress, Step, StepStatus, Stop, TaskSpec
 
 GO_TO, CHARGE = 'go_to', 'charge'

@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
-from muster.simulation.workers.executors import AHEAD as AHEAD
 from muster.simulation.workers.executors import open_workers
 
 Job = TypeVar('Job')

@@ -4,8 +4,8 @@
 """The table of faults: what each one does to a team in virtual time, and what ends it.
 
 Drawn schedules, scenarios, shifts and tests all use it. A `Failure` of a scenario is converted to
-the fault of `muster.simulation.faults` that means the same, if there is one. Failures that need
-physics or the sensors of PyBullet are replaced by their worst outcome, whatever their severity.
+the fault of `muster.simulation.faults` that means the same, if there is one. The rows for
+processes, disks and the network are in `computer_faults`.
 """
 
 from __future__ import annotations
@@ -20,7 +20,16 @@ from muster.core.site.rules import Lane, lane
 from muster.core.types import Pose2D, RobotId, separation
 from muster.execution.senses.inputs import ODOMETRY
 from muster.execution.skills import CAMERA
-from muster.runtime.faults.failures import INPUT_FAILURES, INPUTS, MEND, Failure, severity_of
+from muster.runtime.faults.failures import (
+    FALLS,
+    INPUT_FAILURES,
+    INPUTS,
+    MEND,
+    STANDS,
+    WITHOUT_PHYSICS,
+    Failure,
+    severity_of,
+)
 from muster.simulation import faults
 from muster.simulation.bodies.inputs import InputFault
 from muster.simulation.bodies.kinematic import KinematicBody
@@ -33,17 +42,6 @@ from muster.simulation.robot import SimulatedRobot, Surroundings
 from muster.simulation.vehicles.faults import FleetFault, VehicleHalt
 from muster.simulation.vehicles.fleet import Fleet
 
-FALLS = frozenset(
-    {'push', 'torque_loss', 'locked_joint', 'payload_shift', 'slippery_floor'}
-    | {'brown_out', 'thermal_throttle'}
-)
-"""The robot falls, and is helped up once the failure is over."""
-STOPS = frozenset(
-    {'fan_failure', 'poisoned_weights', 'model_kill', 'memory_pressure', 'cpu_starvation'}
-    | {'sensor_dropout', 'sensor_freeze', 'sensor_bias', 'sensor_noise', 'sensor_nan'}
-    | {'sensor_drift'}
-)
-"""The robot stands, unfit for work, while the failure lasts."""
 FAULT_MARK = 'fault: '
 """Begins the line of a trace that tells of an injected fault."""
 HOIST_S = 10.0
@@ -126,12 +124,12 @@ class FaultInjector(ComputerFaults[SimulatedRobot]):
         match name := failure.failure:
             case _ if name == MEND:
                 self.end(lambda one: isinstance(one, Failure) and one.robot == robot.name)
-            case _ if name in FALLS:
+            case _ if WITHOUT_PHYSICS.get(name) == FALLS:
                 self._begin(faults.BodyFault(self._agenda.now, math.inf, robot.name))
                 if name != 'push':
                     return partial(self._help_up, robot.name)
                 self._agenda.after(HOIST_S, partial(self._help_up, robot.name))
-            case _ if name in STOPS:
+            case _ if WITHOUT_PHYSICS.get(name) == STANDS:
                 bites['robots made unfit'] += 1
                 return add_until_repaired(robot.body.defects, name.replace('_', ' '))
             case 'camera_blackout':
@@ -204,7 +202,9 @@ class FaultInjector(ComputerFaults[SimulatedRobot]):
 
     def _help_up(self, robot: RobotId) -> None:
         failures = (one for one, _ in self._active.values() if isinstance(one, Failure))
-        if any(one.robot == robot and one.failure in FALLS for one in failures):
+        if any(
+            one.robot == robot and WITHOUT_PHYSICS.get(one.failure) == FALLS for one in failures
+        ):
             return
         bodies = (one.body for one in self._robots.values() if not one.config.profile.is_witness)
         body, upright = self._robots[robot].body, (one for one in bodies if not one.has_fallen)

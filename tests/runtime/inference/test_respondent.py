@@ -254,17 +254,6 @@ def test_a_model_may_have_found_nothing(tmp_path: Path) -> None:
         assert asker.changes == []
 
 
-@pytest.mark.parametrize(('inputs', 'can'), [((0, 3), True), ((1, 3), False), ((0, 0), False)])
-def test_questions_are_joined_where_their_rows_are_alike(
-    tmp_path: Path, inputs: tuple[int, int], can: bool
-) -> None:
-    program = f'INPUTS = ({inputs},)\n\ndef answer(question):\n    return question[0]\n'
-    (tmp_path / 'echo.py').write_text(program, encoding='utf-8')
-    rung = {'name': 'echo', 'model': 'echo.py', 'in_process': True}
-    with asking(write_ladder(tmp_path, rung)) as asker:
-        assert asker.respondent.takes_any_number == can
-
-
 def test_who_asks_is_warned_of_models_that_answer_otherwise(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -10,10 +10,11 @@ from tests.runtime.vision.projected import HEIGHT, WIDTH, Camera, Person, drawn_
 from muster.core.floor.sight import inside
 from muster.core.types import ConfigurationError, Pose2D
 from muster.models.vision.calibration import read_lens
-from muster.models.vision.floor_view import floor_seen
+from muster.models.vision.floor_view import RANGE_M, floor_in_view
 from muster.models.vision.positions import check_optical
 from muster.models.vision.registration import register
 from muster.models.vision.settings import MountEntry, PreprocessEntry
+from muster.models.vision.viewpoint import Viewpoint
 
 GUIDE = Camera('barrel', pose(x=0.12, pitch=0.262), 1.1)
 G1 = Camera('d435', pose(x=0.05, pitch=0.831))
@@ -129,7 +130,9 @@ def test_a_fixed_mount_allows_for_the_gait_only_while_the_robot_walks():
 
 
 def test_the_camera_of_a_g1_shows_the_floor_up_to_2_6_m_and_a_person_less_far():
-    floor = floor_seen(read_lens(G1.calibration, None, False), G1.to_base, visible_m=0.0)
+    floor = floor_in_view(
+        Viewpoint(read_lens(G1.calibration, None, False), G1.to_base), 0.0, RANGE_M
+    )
     assert max(one.real for one in floor) == pytest.approx(2.6, abs=0.1)
     assert is_seen(empty(G1), 0.3, 1.7, 2.0, 1 + 1j, -0.3) == [True, True, False, False, False]
 

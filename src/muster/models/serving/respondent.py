@@ -281,13 +281,6 @@ class Respondent:
         return all(one.loaded.is_batchable for one in self._rungs)
 
     @property
-    def takes_any_number(self) -> bool:
-        """Whether all its models take any number of rows, and those of all questions are alike,
-        so that they can be joined."""
-        shapes = [shape for one in self._rungs for shape in one.inputs]
-        return all(shape and shape[0] == 0 and all(shape[1:]) for shape in shapes)
-
-    @property
     def processes(self) -> dict[str, int]:
         """Process ids by rung, for those who watch them; of models that have their own."""
         return {

@@ -16,8 +16,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.floor.people import PERSON_RADIUS_M
-from muster.models.vision.lens import Array, Lens, outline, within
-from muster.models.vision.settings import VISIBLE_M
+from muster.models.vision.lens import Array, outline, within
 from muster.models.vision.viewpoint import STEEPEST, Viewpoint, sample, tilted
 
 PERSON_M, HEAD_M = 1.6, 0.3
@@ -30,16 +29,6 @@ Obstacle = tuple[Array, float]
 """The box of something in the picture, and its range."""
 
 
-def floor_seen(
-    lens: Lens, to_base: Array, visible_m: float = VISIBLE_M, range_m: float = RANGE_M
-) -> tuple[complex, ...]:
-    """Return the corners of that floor where nothing hides it, in the robot's frame.
-
-    A person is detected if `visible_m` of their height is in the picture.
-    """
-    return floor_in_view(Viewpoint(lens, to_base), visible_m, range_m)
-
-
 def floor_in_view(
     view: Viewpoint,
     visible_m: float,
@@ -47,7 +36,8 @@ def floor_in_view(
     people: Sequence[Obstacle] = (),
     things: Sequence[Obstacle] = (),
 ) -> tuple[complex, ...]:
-    """Return the same less what is hidden: behind people, things, depths or dark parts."""
+    """Return the corners of that floor in the robot's frame, less what is hidden behind people,
+    things, depths or dark parts. A person is detected if `visible_m` of them is in the picture."""
     bearings, low, high = _fan(view)
     with np.errstate(divide='ignore', invalid='ignore'):
         top, bottom = tilted(high, view.sway), tilted(low, -view.sway)

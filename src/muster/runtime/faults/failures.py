@@ -51,6 +51,9 @@ class FailureKind:
     """None: there is nothing to choose."""
     takes: frozenset[str] = frozenset()
     """Further fields of `Failure` that mean something."""
+    without_physics: str = ''
+    """`FALLS` or `STANDS`: its worst outcome, which replaces it in virtual time whatever its
+    severity. Empty for one that is modelled there."""
 
 
 @dataclass(frozen=True)
@@ -79,6 +82,8 @@ class Failure:
     """[s] from the start of one gap to the start of the next."""
 
 
+FALLS, STANDS = 'falls', 'is unfit for work'
+"""What a robot does while a failure lasts. One that has fallen is helped up afterwards."""
 MEND, DEAD_SPOT, ROAMING = 'mend', 'dead_spot', 'roaming'
 FELL = ', fell'
 """Ends the `detail` of `InjectFailure`, which has no field for it, if the robot has fallen."""
@@ -96,27 +101,32 @@ KINDS = (
         Lasts.AN_INSTANT,
         Severity('impulse', 'N s', usual=20.0, most=500.0),
         frozenset({'direction'}),
+        without_physics=FALLS,
     ),
     FailureKind(
         'torque_loss',
         'The motors deliver only part of their torque',
         severity=Severity('share that is lost', '', usual=0.7, most=1.0),
         takes=frozenset({'joints'}),
+        without_physics=FALLS,
     ),
     FailureKind(
         'locked_joint',
         'The named joints are locked; by default, the left knee',
         takes=frozenset({'joints'}),
+        without_physics=FALLS,
     ),
     FailureKind(
         'payload_shift',
         "A load on the robot's back slips to the left",
         severity=Severity('load', 'kg', usual=4.0, most=30.0),
+        without_physics=FALLS,
     ),
     FailureKind(
         'slippery_floor',
         'The feet lose their grip',
         severity=Severity('share of the friction that is lost', '', usual=0.8, most=1.0),
+        without_physics=FALLS,
     ),
     FailureKind(
         'battery_fault',
@@ -128,42 +138,70 @@ KINDS = (
         'brown_out',
         "The voltage sags under load, which reduces the motors' torque",
         severity=Severity('resistance between battery and motors', 'ohm', usual=5.0, most=20.0),
+        without_physics=FALLS,
     ),
     FailureKind(
         'thermal_throttle',
         "The computer is throttled, so the walking policy's outputs are late",
         severity=Severity('delay', 'ms', usual=60.0, most=500.0),
+        without_physics=FALLS,
     ),
     FailureKind(
         'fan_failure',
         'The computer overheats: the robot uses ever smaller models, and then stops',
         severity=Severity('temperature', 'C', usual=105.0, most=150.0),
+        without_physics=STANDS,
     ),
     FailureKind(
         'poisoned_weights',
         "The best walking model's weights are corrupted, so its outputs are NaN",
+        without_physics=STANDS,
     ),
-    FailureKind('model_kill', 'The process of the best walking model is killed'),
+    FailureKind(
+        'model_kill', 'The process of the best walking model is killed', without_physics=STANDS
+    ),
     FailureKind(
         'memory_pressure',
         'The computer has only enough memory for the smallest walking model',
+        without_physics=STANDS,
     ),
     FailureKind(
         'cpu_starvation',
         'The inference node (`ladders`) or the walking policy (`walks_by`) loses processor time',
         severity=Severity('share that is lost', '', usual=0.8, most=1.0),
+        without_physics=STANDS,
     ),
-    FailureKind('sensor_dropout', 'A sensor stops publishing', takes=SENSOR),
-    FailureKind('sensor_freeze', 'A sensor keeps repeating its last reading', takes=SENSOR),
-    FailureKind('sensor_bias', 'A sensor has a constant offset', severity=ERRORS, takes=SENSOR),
+    FailureKind(
+        'sensor_dropout', 'A sensor stops publishing', takes=SENSOR, without_physics=STANDS
+    ),
+    FailureKind(
+        'sensor_freeze',
+        'A sensor keeps repeating its last reading',
+        takes=SENSOR,
+        without_physics=STANDS,
+    ),
+    FailureKind(
+        'sensor_bias',
+        'A sensor has a constant offset',
+        severity=ERRORS,
+        takes=SENSOR,
+        without_physics=STANDS,
+    ),
     FailureKind(
         'sensor_drift',
         "A sensor's offset grows by the given error in every 10 s",
         severity=ERRORS,
         takes=SENSOR,
+        without_physics=STANDS,
     ),
-    FailureKind('sensor_noise', "A sensor's readings are noisy", severity=ERRORS, takes=SENSOR),
-    FailureKind('sensor_nan', "A sensor's readings are NaN", takes=SENSOR),
+    FailureKind(
+        'sensor_noise',
+        "A sensor's readings are noisy",
+        severity=ERRORS,
+        takes=SENSOR,
+        without_physics=STANDS,
+    ),
+    FailureKind('sensor_nan', "A sensor's readings are NaN", takes=SENSOR, without_physics=STANDS),
     FailureKind('camera_blackout', "The head camera's images are black, so nothing is detected"),
     FailureKind(
         'partition',
@@ -277,6 +315,7 @@ INPUT_KINDS = (
 """These exist only in virtual time."""
 INPUT_FAILURES: Mapping[str, FailureKind] = {kind.name: kind for kind in INPUT_KINDS}
 ALL_FAILURES = {**FAILURES, **INPUT_FAILURES}
+WITHOUT_PHYSICS = {kind.name: kind.without_physics for kind in KINDS if kind.without_physics}
 NEED_WALKING = frozenset(
     {'torque_loss', 'locked_joint', 'slippery_floor', 'brown_out', 'thermal_throttle'}
     | {'poisoned_weights', 'model_kill', 'memory_pressure', 'cpu_starvation', 'sensor_freeze'}

@@ -30,11 +30,11 @@ from collections.abc import Iterator, Mapping
 from pydantic import BaseModel
 
 from muster.execution.skills import SkillFactory, installed_skills
+from muster.runtime.faults.failures import WITHOUT_PHYSICS
 from muster.runtime.files.scenario_file import Sensors, SimulatedCamera, Stage
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.yaml_file import file_error
 from muster.simulation.bodies.parcels import FETCHING
-from muster.simulation.injector import FALLS, STOPS
 
 _NO_PHYSICS = 'bodies have no physics'
 _NO_ADDRESSES = dict.fromkeys(('address', 'interface'), 'the network is simulated')
@@ -148,8 +148,7 @@ def ignored_in(stage: Stage) -> list[str]:
     if kinds.intersection(FETCHING) and not (stage.world.parcels or stage.scenario.loads):
         lines.append('world: parcels (there are none: each delivery finds one at its first stop)')
     for name in (fault.failure for fault in stage.scenario.faults):
-        if name in FALLS | STOPS:
-            effect = 'falls' if name in FALLS else 'is unfit for work'
+        if effect := WITHOUT_PHYSICS.get(name):
             lines.append(f'scenario: the severity of {name} (the robot always {effect})')
     return list(dict.fromkeys(lines))
 
