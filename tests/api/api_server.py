@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import asyncio
+import ssl
 import threading
 from pathlib import Path
 
@@ -21,7 +22,7 @@ from muster.testing import VirtualTeam
 class Server:
     """Serves a team on a thread until `close`."""
 
-    def __init__(self, team: VirtualTeam, folder: Path) -> None:
+    def __init__(self, team: VirtualTeam, folder: Path, tls: ssl.SSLContext | None = None) -> None:
         self.team, self.transport = team, team.transport()
         self.operators = OperatorsFile(folder / 'operators.json')
         app = web.Application()
@@ -30,8 +31,9 @@ class Server:
         self._loop = asyncio.new_event_loop()
         self._runner = web.AppRunner(app, shutdown_timeout=0.1, access_log=None)
         self._loop.run_until_complete(self._runner.setup())
-        self._loop.run_until_complete(web.TCPSite(self._runner, '127.0.0.1', 0).start())
-        self.url = f'http://127.0.0.1:{self._runner.addresses[0][1]}'
+        site = web.TCPSite(self._runner, '127.0.0.1', 0, ssl_context=tls)
+        self._loop.run_until_complete(site.start())
+        self.url = f'{"https" if tls else "http"}://127.0.0.1:{self._runner.addresses[0][1]}'
         self._thread = threading.Thread(target=self._loop.run_forever, daemon=True)
         self._thread.start()
 

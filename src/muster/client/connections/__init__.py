@@ -9,6 +9,7 @@ else that a command does. Neither follows redirections, nor uses a proxy.
 
 from __future__ import annotations
 
+import ssl
 from collections.abc import Mapping
 from typing import NamedTuple, Protocol
 
@@ -29,7 +30,7 @@ class ExchangeError(Exception):
     """No whole answer has come."""
 
     def __init__(self, cause: Exception, *, may_be_sent: bool) -> None:
-        super().__init__(str(cause))
+        super().__init__(_in_words(cause))
         self.may_be_sent = may_be_sent
 
 
@@ -45,3 +46,13 @@ class Connections(Protocol):
 
         It waits for the answer until it is cancelled, or raises ExchangeError.
         """
+
+
+def _in_words(cause: Exception) -> str:
+    if not isinstance(cause, ssl.SSLCertVerificationError):
+        return str(cause)
+    reason = getattr(getattr(cause, 'certificate_error', cause), 'verify_message', cause)
+    return (
+        f'its certificate is not trusted ({reason}); use a host name that the certificate has, '
+        'and set SSL_CERT_FILE to a PEM file with that certificate or its issuer'
+    )
