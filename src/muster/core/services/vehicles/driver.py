@@ -74,6 +74,8 @@ class Driver:
         """`stopCharging` has not ended its charging, so it gets the order all the same."""
         self.factsheet = Factsheet()
         """Its orders keep to the limits that this states."""
+        self.load_speed = 0.0
+        """[m/s] at most with what it carries; 0 for no limit."""
         self._name, self._home, self._controller, self._planner = name, home, controller, planner
         self._mover: Mover | None = None
         self._level, self._room_m, self._speed = '', TRACK_M, 1.0
@@ -282,7 +284,7 @@ class Driver:
             path=graph.strip(self._level, self._path, 0.0) if self._path else None,
             needs_floor=self._needs_floor,
             is_working=True,
-            speed=self._speed,
+            speed=min(self._speed, self.load_speed or math.inf),
             doubt=self._doubt,
         )
         self._controller.heard(self._name, FloorReport(0, now, request), now)
@@ -337,8 +339,8 @@ class Driver:
         update = self._next_release(mover, record, state)
         aim = aim if self._is_for_aim else None
         action, is_for_work = (aim.action, aim.is_for_work) if aim else (None, False)
-        most = self.factsheet.most_nodes
-        release = orders.extended(update, lanes, mover.route, count, action, is_for_work, most)
+        limits = self.factsheet.most_nodes, self.load_speed
+        release = orders.extended(update, lanes, mover.route, count, action, is_for_work, *limits)
         mover.held, mover.entries = mover.held + path[1 : first + count], [mover.route[count - 1]]
         mover.route, mover.is_busy = mover.route[count:], release.is_complete
         self._path, self._needs_floor = [], False

@@ -25,6 +25,7 @@ from muster.core.missions import CHARGE
 from muster.core.services.vehicles import orders
 from muster.core.services.vehicles.driver import Aim, Driver
 from muster.core.services.vehicles.link import Heard, Link
+from muster.core.services.vehicles.load_speeds import speed_aboard
 from muster.core.services.vehicles.orders import Standing
 from muster.core.services.vehicles.plans import VehiclePlans
 from muster.core.services.vehicles.sender import Sender
@@ -276,6 +277,10 @@ class Guest:
             may_extend &= state.update == order.update
             may_extend &= not orders.has_begun(state, order.action)
         self.driver.unplugs_itself = self._sender.has_tried_to_unplug(state, now.work)
+        legs = (self.tasks.legs(task) or ()) if task else ()
+        self.driver.load_speed = speed_aboard(
+            self._config.load_kinds, self._ledger, self._name, legs
+        )
         hold = self._ledger.floor.get(self._name)
         release = self.driver.drive(record, state, aim, hold, may_extend, is_busy, now.work)
         if self.driver.waits_for and not state.is_driving:

@@ -204,6 +204,7 @@ def extended(
     action: tuple[str, str] | None,
     is_for_work: bool,
     most_nodes: int = 0,
+    load_speed: float = 0.0,
 ) -> Release:
     """An order without a horizon, continued along a route of which some nodes are released.
 
@@ -211,13 +212,14 @@ def extended(
     ----------
     action : its type and parameters, at the end of the route.
     most_nodes : in the message, by the vehicle's factsheet; 0 for no limit.
+    load_speed : [m/s] at most with what it carries; 0 for no limit.
     """
     nodes, told = list(order.nodes), lanes.to_last_node(route[: released + MOST_HORIZON])
     told = lanes.first_nodes(told, most_nodes - 1) if most_nodes else told
     for index, place in enumerate(told):
         before, pose = nodes[-1], lanes.roadmap.on_level(lanes.roadmap.places[place])
         limits = (lanes.speed_limit(before.pose, pose), before.speed * (before.sequence % 2))
-        edge, speed = before.sequence | 1, min(filter(None, limits), default=0.0)
+        edge, speed = before.sequence | 1, min(filter(None, (*limits, load_speed)), default=0.0)
         sequence = edge if place in lanes.bends else edge + 1
         if not (action and index == len(route) - 1):
             pose = replace(pose, yaw=math.atan2(pose.y - before.pose.y, pose.x - before.pose.x))

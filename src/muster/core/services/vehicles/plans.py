@@ -15,6 +15,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.missions import DROP, PICK
 from muster.core.services.vehicles.lanes import VehicleLanes
+from muster.core.services.vehicles.load_speeds import speed_for
 from muster.core.services.vehicles.types.config import VEHICLE, VehicleConfig
 from muster.core.services.vehicles.types.work import CannotDoError, Leg, legs_of, names_of
 from muster.core.site.local_rules import InForce
@@ -79,8 +80,10 @@ class VehiclePlans:
         """The legs of a task; CannotDoError if it has none for this vehicle."""
         if self._config.tools and tools_for(spec, self._config.skills):
             raise CannotDoError('is a vehicle, and uses no tools')
-        actions = self._ledger.vehicles[self._vehicle.name].actions
-        return legs_of(spec, actions, self._vehicle.charger, self.lanes().place_of)
+        record = self._ledger.vehicles[self._vehicle.name]
+        if speed_for(self._config.load_kinds, spec) < record.unbraked_speed:
+            raise CannotDoError('takes no speed limits, and is too fast for this load')
+        return legs_of(spec, record.actions, self._vehicle.charger, self.lanes().place_of)
 
     def legs_done(self, task: Task) -> int:
         """How many legs of a task an earlier attempt has done, whose load is still on board."""
