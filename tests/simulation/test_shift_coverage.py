@@ -35,9 +35,6 @@ EXEMPT = {
         'BetweenSquads.keep_partners BetweenSquads.least_voters Retention.most_open_tasks'
     ),
     'shifts have no containers; tests/loads/test_containers.py plays it': 'Team.containers',
-    'shifts have no slow loads; tests/loads/test_load_speeds.py plays them': (
-        'Team.load_kinds WorkFields.load_kind'
-    ),
     'it names plug-ins that the user installs': 'Team.costs',
     'in virtual time, stairs are level floor, so no site has any': 'Restriction.stairs',
     'importers write it, from an image or from the layout of a vendor': 'World.maps World.layout',

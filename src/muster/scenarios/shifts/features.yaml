@@ -434,3 +434,61 @@ open hall:  # Nothing stands between the halls, so only the rule keeps a body of
     - any:
         - {request: close_lane, a: west_1, b: east_1}
         - {request: close_lane, a: west_bypass, b: east_bypass}
+timed closures:
+  is_drawn_apart: true
+  share: 0.06
+  events:
+    - {request: close_lane_until, for_s: {any: [4, 15, 40]}, when: $moment}
+    - any: [null, {request: close_lane_until, a: west_1, b: east_1, for_s: {any: [4, 15]}}]
+
+# More work. The order of the rows is part of what a seed means.
+station choice:  # The near slot is emptied while a load is on its way to the far one.
+  is_drawn_apart: true
+  share: 0.08
+  shows: [STATION_CHANGED]
+  moment: carries to a group
+  bays: {near_slot: [east, slot], far_slot: [west, slot], east_bin: [east, source], west_bin: [west, source]}
+  team:
+    stations:
+      near_slot: {group: store, count: 1}
+      far_slot: {group: store, capacity: 50}
+      east_bin: {group: bins, capacity: 25, count: 25}
+      west_bin: {group: bins, capacity: 25, count: 25}
+  work: {steps: [{kind: pick, stops: [bins]}, {kind: drop, stops: [$a]}]}
+  events:
+    - {at: 0, order: {steps: [{kind: pick, stops: [desk]}, {kind: drop, stops: [store]}], capabilities: [camera], priority: 5}}
+    - {at: 5, request: report_station, name: near_slot, state: empty, when: carries to a group}
+    - any:
+        - null
+        - {at: 6, failure: {any: [process_kill, process_pause]}, robot: $robot, when: changes its station}
+        - {at: 6, failure: {any: [torque_loss, partition]}, robot: $robot, duration_s: 4, when: changes its station}
+        - {at: 6, request: estop, robot: $robot, when: changes its station}
+        - {at: 6, request: report_station, name: near_slot, state: {any: [full, faulty]}, when: changes its station}
+queue at a source:  # There is little other work, so that robots are free to wait.
+  is_drawn_apart: true
+  excludes: [going home]
+  robots: 3
+  share: 0.08
+  shows: [SOURCE_AWAITED]
+  bays: {infeed: [west, source]}
+  team: {coordination: {idle: forecast}, stations: {infeed: {}}}
+  shift: {open_tasks: 1}
+  events:
+    - at: 0
+      request: set_schedule
+      schedule:
+        name: infeed_totes
+        whenever: infeed
+        spec: {kind: mission, steps: [{kind: pick, stops: [{place: infeed}]}, {kind: drop, stops: [{place: $a}]}]}
+    - {request: report_station, name: infeed, state: ready, count: 1}
+    - {at: {any: [25, 40]}, request: report_station, name: infeed, state: ready, count: 1}
+    - {at: 55, request: report_station, name: infeed, state: ready, count: 1}
+slow loads:
+  is_drawn_apart: true
+  share: 0.06
+  moment: carries
+  team: {load_kinds: {glass: {max_speed: {any: [0.3, 0.5]}, loads: {any: [[], ['spare parcel *']]}}}}
+  work:
+    any:
+      - {kind: carry_parcel, stops: [$a, $b], load_kind: glass}
+      - {steps: [{kind: pick, stops: [$a]}, {kind: drop, stops: [$b]}], load_kind: glass}

@@ -10,7 +10,8 @@ A seed draws these parts.
 - Team: 2 to 4 robots, with squads, witnesses, vehicles, charging or swaps, and the shipped
   allocators.
 - Work: Parcels, missions, stations, machines, transfers of loads, hand-overs to vehicles, `once`
-  steps, kits and pairs. Orders come for 15 s (`--seconds`), or until the last event.
+  steps, kits, pairs, slow loads, groups of stations and standing orders. Orders come for 15 s
+  (`--seconds`), or until the last event.
 - Faults: Robots fall, die, freeze, lose power, radio, sensors or loads, or are carried off. Doors,
   lifts, disks and vehicles fail. A robot's fault waits up to 20 s for a drawn moment, such as a
   lift ride.

@@ -131,7 +131,7 @@ class ShiftRun(Rehearsal):
             self._play_due_events()
             self._feed()
         if self.elapsed_s > self._shift.seconds:
-            for name in team.ledger.schedules if team.agenda.now % 10 < PERIOD_S else ():
+            for name in self._spent_schedules() if team.agenda.now % 10 < PERIOD_S else ():
                 team.operators.ask(RemoveSchedule(f'end_{name}_{team.agenda.now:.0f}', name))
         observer.end_orphaned_alerts()
         alerts = {key: one.detail for key, one in observer.alerts.items()}
@@ -144,6 +144,13 @@ class ShiftRun(Rehearsal):
             self.operator.look()
         elif team.agenda.now % UNLOADS_S < PERIOD_S:
             self.crew.unload_vehicles()
+
+    def _spent_schedules(self) -> list[str]:
+        """Return all schedules but the standing orders whose source is still to be reported."""
+        reports = (one for one in self._events if one.operation == 'report_station')
+        sources = {one.arguments['name'] for one in reports}
+        schedules = self.team.ledger.schedules
+        return [name for name, one in schedules.items() if one.schedule.whenever not in sources]
 
     def _is_ready(self) -> bool:
         return bool(self._shift.faults) or super()._is_ready()  # Those wait for nobody.

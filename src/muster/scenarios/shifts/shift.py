@@ -61,6 +61,8 @@ class Moment(str, enum.Enum):
     LEADS = 'leads'
     CARRIES = 'carries'
     CARRIES_IN_PAIR = 'carries in a pair'
+    CARRIES_TO_GROUP = 'carries to a group'
+    CHANGES_STATION = 'changes its station'
     IS_IN_LATER_STEP = 'is in a later step'
     IS_IN_LIFT = 'is in a lift'
     CHARGES = 'charges'
@@ -117,6 +119,8 @@ class Situation(str, enum.Enum):
     CHARGED = 'a robot stands at a dock to charge or for a swap'
     ALL_STOPPED = 'all robots are stopped'
     CORRIDOR_USED = 'a robot walks between the two halls'
+    STATION_CHANGED = 'a robot turns to another station with its load'
+    SOURCE_AWAITED = 'a robot waits at the source of a standing order'
 
 
 class Event(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):

@@ -28,6 +28,7 @@ from muster.simulation.bodies.base import is_charge
 from muster.simulation.referees.rules import IN_CABIN_M
 
 RETREATED_M = 0.3
+AT_SOURCE_M = 3.0
 STRUCK = {
     Moment.WALKS: Situation.DOWN_WHILE_WALKING,
     Moment.CARRIES: Situation.DOWN_WITH_LOAD,
@@ -65,12 +66,17 @@ def moments_of(robot: RobotId, truth: Truth) -> set[Moment]:
         return set()
     is_walking = truth.tracks[robot].moved_at == truth.now
     cabins = (truth.world.pose_of(x) for one in truth.world.lifts.values() for x in one.places)
+    task, stops = truth.tasks.get(body.work.task_id), body.work.spec.stops
+    to_group = truth.holds(robot, Fact.LOADED) and any(stop.group for stop in stops)
+    progress = task.progress if task and to_group else None
     moments = {
         Moment.WORKS: True,
         Moment.WALKS: is_walking,
         Moment.LEADS: run.leader == robot,
         Moment.CARRIES: is_walking and truth.holds(robot, Fact.LOADED),
         Moment.CARRIES_IN_PAIR: bool(run.terrain.parcels.carriers_of(robot)),
+        Moment.CARRIES_TO_GROUP: is_walking and progress is not None,
+        Moment.CHANGES_STATION: bool(progress and (progress.is_outdated or progress.asked)),
         Moment.IS_IN_LATER_STEP: is_walking and body.work.spec.first_step > 0,
         Moment.IS_IN_LIFT: any(separation(body.pose, at) < IN_CABIN_M for at in cabins),
         Moment.CHARGES: is_charge(body.work) and not is_walking and not body.path,
@@ -92,6 +98,8 @@ class SituationWatch:
         self._carriers: dict[TaskId, RobotId] = {}
         self._cut_off_in: dict[RobotId, object] = {}
         """The attempt in which each robot last stood without radio."""
+        self._goals: dict[tuple[TaskId, int], str] = {}
+        """The station to which the load of each step was first carried."""
 
     def look(self) -> None:
         truth = self._truth
@@ -99,7 +107,7 @@ class SituationWatch:
             self.reached.update(self._faults(name), self._takeovers(name), self._blockers(name))
             self.reached.update(self._radio(name))
             self.moments[name] = moments_of(name, truth)
-            self.reached.update(self._work(name))
+            self.reached.update(self._work(name), self._stations(name))
         self.reached.update(self._of_team())
         for task in truth.ledger.tasks.values():
             labels = task.spec.labels
@@ -159,6 +167,20 @@ class SituationWatch:
             yield Situation.SKILL_STANDS
         if truth.holds(name, Fact.SENT_HOME):
             yield Situation.SENT_HOME
+
+    def _stations(self, name: RobotId) -> Iterator[Situation]:
+        truth, body, moments = self._truth, self._truth.bodies[name], self.moments[name]
+        if body.work and moments & {Moment.CARRIES_TO_GROUP, Moment.CHANGES_STATION}:
+            step, goal = (body.work.task_id, body.work.spec.first_step), body.work.spec.stops[-1]
+            first = self._goals.setdefault(step, goal.place)
+            if goal.place != first and Moment.CHANGES_STATION in moments:
+                yield Situation.STATION_CHANGED
+        order = truth.ledger.duty.idle_orders.get(name)
+        if order and order.post and not body.work and not truth.holds(name, *DOWN):
+            names = {one.schedule.whenever for one in truth.ledger.schedules.values()}
+            sources = map(truth.world.pose_of, names & truth.world.places.keys())
+            if any(separation(body.pose, at) < AT_SOURCE_M for at in sources):
+                yield Situation.SOURCE_AWAITED
 
     def _takeovers(self, name: RobotId) -> Iterator[Situation]:
         truth, work = self._truth, self._truth.bodies[name].work
