@@ -4,6 +4,7 @@
 """The real thing, end to end: simulator, robots, recorder, report. Minutes, not seconds."""
 
 import json
+import math
 import os
 import re
 import shlex
@@ -14,6 +15,7 @@ import time
 from pathlib import Path
 
 import pytest
+import yaml
 from docs.pages import DOCS, blocks, conversation
 from tests import forking
 from tests.forking import MUSTER
@@ -437,3 +439,61 @@ def test_up_plays_the_requests_of_a_scenario_and_keeps_running(
         process.send_signal(signal.SIGINT)
         process.wait(90)
     assert process.returncode == 0
+
+
+def test_a_robot_awaits_its_tote_and_turns_to_a_slot_that_becomes_free(muster, tmp_path):
+    def order(*words):
+        result = muster(*words)
+        assert result.returncode == 0, result.stderr
+
+    def events(kind):
+        assert process.poll() is None
+        lines = (x for one in tmp_path.glob('runs/*/events.jsonl') for x in read_lines(one))
+        return [one for one in map(json.loads, lines) if one['kind'] == kind]
+
+    def read_lines(file):
+        return file.read_text().split('\n')[:-1]  # The last may be unfinished.
+
+    def poses():
+        return {x['subject']: (x['data']['x'], x['data']['y']) for x in events('robot_pose')}
+
+    order('init', 'shop', '--job', 'totes')
+    world = yaml.safe_load((tmp_path / 'shop/world.yaml').read_text())
+    world['bounds'][2] = 13
+    for name, x in {'east': 7, 'slot_2': 7, 'slot_3': 11}.items():
+        world['places'][name]['x'] = x
+    (tmp_path / 'shop/world.yaml').write_text(json.dumps(world))
+    pick, drop = yaml.safe_load((tmp_path / 'shop/mission.yaml').read_text())['steps']
+    steps = [pick, {'kind': 'confirm'}, drop]
+    (tmp_path / 'shop/mission.yaml').write_text(json.dumps({'steps': steps}))
+    command = [*MUSTER, 'up', 'shop/team.yaml', '--quiet']
+    process = forking.Popen(command, env=muster.environment, cwd=tmp_path)
+    try:
+        wait_until(lambda: len(events('robot_fit')) >= 3, 'the team', 90)
+        for slot in ('slot_1', 'slot_2'):
+            order('station', 'set', slot, 'full')
+        order(
+            'schedule', 'add', 'totes', '--mission', 'shop/mission.yaml', '--whenever', 'conveyor'
+        )
+        wait_until(
+            lambda: any(math.dist(at, (-4, 0)) < 2.2 for at in poses().values()),
+            'a robot at the empty conveyor',
+            60,
+        )
+        order('station', 'set', 'conveyor', 'ready', '--loads', '["tote_1"]')
+        wait_until(lambda: events('confirmation_needed'), 'the tote in its hands', 90)
+        robot = events('confirmation_needed')[0]['subject']
+        order('station', 'set', 'slot_2', 'empty')
+        order('confirm', 'task_0001')
+        wait_until(lambda: poses()[robot][0] > -3.5, 'the walk to the rack', 60)
+        order('station', 'set', 'slot_1', 'empty')
+        wait_until(lambda: events('task_done'), 'the delivery', 90)
+        chosen = [one['data']['station'] for one in events('station_chosen')]
+        assert chosen == ['slot_2', 'slot_1']
+        assert len(events('task_awarded')) == 1
+        assert math.dist(poses()[robot], (0, 2)) < 1.0
+        stations = json.loads(muster('station', 'list', '--json').stdout)
+        assert {one['name']: one['count'] for one in stations if one['count']} == {'slot_1': 1}
+    finally:
+        process.send_signal(signal.SIGINT)
+        process.wait(90)
