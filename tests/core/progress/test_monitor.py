@@ -228,6 +228,15 @@ def test_a_robot_of_unknown_position_is_named_once_for_that():
     assert offered == {'me': ['locate'], 'absent': ['clear_floor']}
 
 
+def test_a_silent_robot_of_unknown_position_is_to_be_cleared_since_it_cannot_be_located():
+    watch = Watch()
+    watch.report('me', 0, doubt=Doubt(0, (strip(4),)), stall=Stall(50, Immobility.UNFIT))
+    assert watch.alerts(2) == {'me': 'pose_doubted'}
+    watch.silence('me')
+    assert watch.alerts(15) == {'me': 'pose_doubted'}
+    assert [x.operation for one in watch.lines for x in one.remedies] == ['clear_floor']
+
+
 def test_a_robot_that_was_never_heard_stays_named_through_a_change_of_the_site():
     watch = Watch()
     watch.controller.expect({'absent': pose(20)}, watch.now)

@@ -269,6 +269,15 @@ def test_the_return_of_the_broker_leaves_no_alert_that_tasks_wait_for_a_vehicle(
     assert not any('tasks_blocked' in codes for (codes,) in seen)
 
 
+def test_tasks_are_not_said_to_wait_for_a_vehicle_that_is_heard_again():
+    yard = Yard({'cart': {'silent_s': 5}}, [BrokerCut(4.0, 60.0, ('cart',))], seconds=70, robots=1)
+    yard.submit(12, 'drive', 'go_to', 'sw', robot='cart')
+    yard.limit_waits(False)
+    seen = [note(yard, at, lambda: {x.code for x in yard.ledger.alerts}) for at in (63, 67)]
+    assert not yard.run().violation
+    assert seen == [[{'vehicle_unfit', 'tasks_blocked'}], [set()]]
+
+
 def test_a_broken_vehicle_gives_back_a_task_unless_it_has_the_load():
     for at, finisher in ((4.5, 'spare'), (14.0, 'cart')):
         yard = Yard(TWO, [VehicleTrouble(at, 40.0, 'cart', 'error')], seconds=110)

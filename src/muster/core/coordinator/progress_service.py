@@ -104,6 +104,7 @@ class ProgressService:
                 for x in monitor.findings
                 if x.stall.cause and not monitor.is_unhindered(x.walker.name)
             },
+            unhindered=set(filter(monitor.is_unhindered, walkers)),
             present=walkers.keys(),
             has_stood=monitor.has_stood,
             named=named,

@@ -172,9 +172,12 @@ def _about_positions(
         # Silence counts in whole seconds, and must not have another alert for the tenth of them.
         is_overdue = unheard_s > UNHEARD_S or (name in due and unheard_s >= UNHEARD_S)
         if one.doubt is not None and one.doubt.elsewhere and not one.is_vehicle:
-            locate = Remedy(f'Tell {name} where it stands', 'locate', {'robot': name})
+            remedy = Remedy(f'Tell {name} where it stands', 'locate', {'robot': name})
             what, advice = f'{name}: {_DOUBTED}', f'run `muster locate {name}`'
-            yield cause_of(subject_of(one), what, advice, locate, code='pose_doubted')
+            if name in silent_s:  # It would not hear where it stands.
+                remedy = remedy_for('clear_floor', name)
+                advice = f'it is silent: start it and {advice}, or {_CLEAR.format(robot=name)}'
+            yield cause_of(subject_of(one), what, advice, remedy, code='pose_doubted')
         elif is_overdue and (one.number < 0 or one.may_be_anywhere):
             clear = remedy_for('clear_floor', name)
             advice = f'start it and its driver, or {_CLEAR.format(robot=name)}'

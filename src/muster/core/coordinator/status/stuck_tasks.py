@@ -41,6 +41,14 @@ from muster.core.waits import LANE_MARK, Wait, WaitKind
 CODE = 'tasks_blocked'
 _blocked = partial(cause_of, code=CODE)
 _KINDS = ('team', 'task', 'lane', 'area', 'robot', 'vehicle')
+_REPORTED = (
+    Condition.SILENT,
+    Condition.FALLEN,
+    Condition.UNFIT,
+    Condition.STOPPED,
+    Condition.PAUSED,
+)
+"""The states that a robot's next report ends."""
 PERIOD_S = 2.0
 TASKS_PER_LOOK = 8
 LINGERS_S = 5.0
@@ -55,6 +63,8 @@ class Robots:
 
     idle: Collection[RobotId]
     hindered: Mapping[RobotId, Immobility]
+    unhindered: Collection[RobotId]
+    """Those that are heard, and can move."""
     present: Collection[RobotId]
     has_stood: Callable[[RobotId], bool]
     named: Collection[RobotId]
@@ -99,6 +109,7 @@ class StuckTasks:
                 if task is not None and _is_watched(task, ledger):
                     self._look(task, config, ledger, robots, now, at)
             self._causes = {k: x for k, x in self._causes.items() if now - x.seen_at < LINGERS_S}
+        self._causes = {k: x for k, x in self._causes.items() if not _is_over(x.line, robots)}
         return [one.line for _, one in sorted(self._causes.items()) if now >= one.due_at]
 
     def forget(self, kind: str) -> None:
@@ -153,6 +164,12 @@ class StuckTasks:
             cause = self._causes.setdefault(key, _Cause(line, task.id, now + after_s, now))
             if cause.seen_at != now:
                 cause.line, cause.task_id, cause.seen_at = line, task.id, now
+
+
+def _is_over(line: Cause, robots: Robots) -> bool:
+    """Whether a line blames the state of a robot that is now known to be able to move."""
+    is_of_state = line.facts is not None and line.facts.condition in _REPORTED
+    return is_of_state and line.subject.name in robots.unhindered
 
 
 def _barred_s(task: Task, ledger: Ledger, at: float) -> float:
