@@ -89,6 +89,30 @@ def test_after_a_shutdown_a_majority_works_and_nobody_is_paged(tmp_path, squads)
         assert 'no_leader' in team.pages
 
 
+def remedies(team):
+    return {x.operation for one in team.client.alerts() for x in one.remedies}
+
+
+def test_a_shutdown_hides_no_alert_that_tasks_wait_for_an_evacuation(tmp_path):
+    with Night(tmp_path) as team:
+        team.client.shutdown()
+        team.client.submit('go_to', ['near'])
+        team.client.evacuate()
+        team.run_until(lambda: 'end_evacuation' in remedies(team), 45)
+
+
+def test_a_robot_that_is_still_off_hides_no_alert_about_the_work_of_the_morning(tmp_path):
+    with Night(tmp_path) as team:
+        team.client.shutdown()
+        team.watch(2)
+        team.off(*team.names, apart_s=2)
+        team.on('r1', 'r2', apart_s=3)
+        assert team.works()
+        team.client.pause()
+        team.client.submit('go_to', ['near'])
+        team.run_until(lambda: remedies(team) == {'resume'}, 45)
+
+
 def test_no_squad_is_dissolved_during_a_shutdown(tmp_path):
     with Night(tmp_path, 'aaabb') as team:
         team.watch(3)

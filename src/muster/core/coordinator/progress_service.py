@@ -28,6 +28,7 @@ from muster.core.progress.alerts import (
     BARRIER_KINDS,
     CODES,
     KEEPS_RESTARTING,
+    STATION_BLOCKED,
     RobotAlerts,
     about_barrier,
     about_failures,
@@ -37,6 +38,7 @@ from muster.core.progress.monitor import Finding, ProgressMonitor
 from muster.core.remedies import Remedy
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, RobotId, TaskId
+from muster.core.waits import WaitKind
 
 EVACUATION = 'evacuation_incomplete'
 NOT_READY = 'planner_not_ready'
@@ -117,11 +119,11 @@ class ProgressService:
             lines = [one for one in lines if one.subject.kind != 'vehicle']
             self._tasks.forget('vehicle')
         lines = [_with_steps(one, ledger) for one in lines]
-        if ledger.duty.shutdown is None:
+        if not ledger.duty.is_shut_down:
             lines += self._stations.lines(
                 ledger, config.recovery.station.alert_s, now.work, now.node
             )
-        else:
+        if ledger.duty.shutdown is not None:
             lines = [one for one in lines if not _is_planned(one, walkers, ledger)]
         alerts, undecided = [], self._undecided(robots, ledger) | self._stations.undecided
         for code in CODES:
@@ -190,10 +192,15 @@ def _is_resumed(finding: Finding, ledger: Ledger) -> bool:
 
 def _is_planned(line: Cause, walkers: Mapping[RobotId, Walker], ledger: Ledger) -> bool:
     """Whether a shutdown explains an alert. A robot that is heard and in trouble keeps its own."""
-    if line.code == TASKS_BLOCKED:
-        return True
-    name = line.subject.name
-    return name in walkers and walkers[name].is_silent and ledger.duty.may_be_off(name)
+    wait = line.facts.wait if line.facts else None
+    if line.code == TASKS_BLOCKED and ledger.duty.is_shut_down:
+        return wait is None or wait.kind is not WaitKind.EVACUATION  # No start-up ends that.
+    if line.code == TASKS_BLOCKED and line.subject.kind == 'robot':
+        return ledger.duty.may_be_off(line.subject.name)
+    if line.code == TASKS_BLOCKED and wait is not None and wait.kind is WaitKind.ROBOT:
+        return True  # One that is still off may take the task.
+    names = line.involved if line.code == STATION_BLOCKED else (line.subject.name,)
+    return any(x in walkers and walkers[x].is_silent and ledger.duty.may_be_off(x) for x in names)
 
 
 def _is_at_work(walker: Walker) -> bool:
