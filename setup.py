@@ -67,7 +67,7 @@ setup(
         'muster': [
             'py.typed',
             'dashboard/report/style.css',
-            'scenarios/shifts/features.yaml',
+            'selftest/shifts/features.yaml',
             *page(),
         ],
         'muster_sim': ['py.typed', 'models/*.onnx', 'models/*.npz'],

@@ -12,7 +12,7 @@ from harness import Report, exit_status, parser, publish
 from incidents_judge import JudgedShift, Verdict
 from incidents_stop import stop_loaded_vs_calm
 
-from muster.scenarios.shifts.generator import draw_shift
+from muster.selftest.shifts.generator import draw_shift
 
 FIRST, SHIFTS, QUICK, SECONDS = 1_040_000, 100, 3, 60.0
 

@@ -21,8 +21,8 @@ from muster.scenarios.checks import causes
 from muster.scenarios.checks.finding import FALSE_ALERT, SILENT_STALL
 from muster.scenarios.checks.silence import ALERT_S
 from muster.scenarios.checks.truth import PERIOD_S, STALE_S, UNSEEN_S, Fact
-from muster.scenarios.shifts.run import ShiftRun
-from muster.scenarios.shifts.shift import Shift
+from muster.selftest.shifts.run import ShiftRun
+from muster.selftest.shifts.shift import Shift
 
 LOOK_S = 0.1
 FALL_S = 3.0

@@ -41,7 +41,7 @@ from muster.models.serving.ladder_file import read_ladder
 from muster.models.serving.network import DenseNetwork, open_network
 from muster.models.serving.respondent import Respondent
 from muster.runtime.files.share import find_config
-from muster.simulation.questions import Squad, spend
+from muster.selftest.questions import Squad, spend
 
 LADDER = 'g1_walk'
 LADDERS = {LADDER: (1, 8), 'head_camera': (1,)}

@@ -21,7 +21,7 @@ from muster.core.operations.table import OPERATIONS
 from muster.core.types import Step, Stop, TaskSpec
 from muster.runtime.faults.failures import FAILURES, MEND
 from muster.scenarios.checks.orders import ENDS
-from muster.scenarios.shifts.requests import Subjects, draw_arguments
+from muster.selftest.shifts.requests import Subjects, draw_arguments
 from muster.simulation.referees.referee import InvariantViolationError
 
 LASTS_S, GAP_S, PATIENCE_S = 6.0, 8.0, 120.0

@@ -24,8 +24,8 @@ from muster.execution.skills import BodyView, Skill, SkillStep, Trouble, Twist2D
 from muster.ros.skills.calls.servers import End
 from muster.ros.skills.calls.skill import Binding, CallSkill
 from muster.runtime.files.world_file import World
-from muster.scenarios.shifts.crew import Crew
-from muster.scenarios.shifts.operator import Operator
+from muster.selftest.shifts.crew import Crew
+from muster.selftest.shifts.operator import Operator
 from muster.skills.go_to import GoTo
 from muster.testing import VirtualTeam
 

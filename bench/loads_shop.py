@@ -20,7 +20,7 @@ from muster.core.ledger.task import Task
 from muster.core.loads import named_load
 from muster.core.stations import StationCommand, steps_of
 from muster.core.types import CONFIRM, separation
-from muster.scenarios.shifts.crew import Crew
+from muster.selftest.shifts.crew import Crew
 from muster.simulation.bodies.parcels import TrueMove
 from muster.simulation.referees.checker import place_at
 from muster.simulation.referees.judge import Judge

@@ -35,7 +35,7 @@ from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
-from muster.scenarios.shifts.site_changes import SiteChanges
+from muster.selftest.shifts.site_changes import SiteChanges
 from muster.sites.derivation import derive_roadmap
 from muster_sim.worlds.warehouse import warehouse
 

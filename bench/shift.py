@@ -26,10 +26,10 @@ from muster.core.types import MusterError, Pose2D, Stop, TaskSpec, TaskState, se
 from muster.runtime.files.world_file import DOCK, EVACUATION, World
 from muster.runtime.preparation import prepare_kernels
 from muster.runtime.site_traffic import spots_of
-from muster.scenarios.shifts.run import ShiftRun
-from muster.scenarios.shifts.shift import Event, Happening, Shift
+from muster.selftest.floors.generator import draw_site
+from muster.selftest.shifts.run import ShiftRun
+from muster.selftest.shifts.shift import Event, Happening, Shift
 from muster.simulation.crew import results_of
-from muster.simulation.floors.generator import draw_site
 from muster.sites.loading import load_site
 from muster.sites.trial import connected_places
 

@@ -16,7 +16,7 @@ from aims import Aim, Bound
 from harness import Report, parser, publish
 
 from muster.core.raft.timing import TIMINGS
-from muster.simulation.run import TeamRun
+from muster.selftest.teams.run import TeamRun
 
 ROBOTS = 5
 FROM_S, UNTIL_S = 10.0, 34.0

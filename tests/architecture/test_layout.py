@@ -40,3 +40,14 @@ def test_a_package_says_what_it_may_import(package):
 )
 def test_an_import_works_as_the_first_of_a_program(code):
     subprocess.run([sys.executable, '-c', code], check=True)
+
+
+@pytest.mark.slow
+def test_what_robots_and_users_run_loads_none_of_the_self_tests():
+    code = (
+        'import sys, muster.ros.robot_process, muster.ros.inference_process, muster.testing\n'
+        'import muster.scenarios.campaigns.running, muster.scenarios.play.rehearsal\n'
+        'import muster.cli.commands.campaign, muster.cli.commands.rehearse\n'
+        'assert "muster.simulation" in sys.modules and "muster.selftest" not in sys.modules'
+    )
+    subprocess.run([sys.executable, '-c', code], check=True)

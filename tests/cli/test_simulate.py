@@ -17,7 +17,7 @@ from click.testing import CliRunner, Result
 from muster.cli.main import cli
 from muster.client.exits import ExitCode
 from muster.core.raft.leader import Leader
-from muster.simulation.consensus.run import GroupRun
+from muster.selftest.consensus.run import GroupRun
 
 
 def run(*arguments: str) -> Result:

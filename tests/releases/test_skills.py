@@ -13,7 +13,7 @@ from tests.traffic.test_piloted_team import pilots  # noqa: F401
 
 from muster.core.types import Outcome, Pose2D, separation
 from muster.execution.skills import SkillStep, Twist2D
-from muster.simulation.run import REAL_SKILLS
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.skills.go_to import GoTo
 
 pytestmark = [pytest.mark.background, pytest.mark.slow]

@@ -36,7 +36,7 @@ from muster.runtime.files.world_file import read_world
 from muster.runtime.stop_file import read_stops
 from muster.scenarios.campaigns.campaign_file import read_campaign
 from muster.scenarios.campaigns.learned import read_learned
-from muster.scenarios.shifts.shift_file import read_shift
+from muster.selftest.shifts.shift_file import read_shift
 from muster.sites.loading import load_site
 
 READERS = {

@@ -18,7 +18,7 @@ from muster.core.raft.leader import Leader
 from muster.core.raft.log import Log
 from muster.core.raft.membership import Membership
 from muster.core.raft.state import MemberState
-from muster.simulation.consensus.key_values import Command, KeyValues, RegisterAnswer
+from muster.selftest.consensus.key_values import Command, KeyValues, RegisterAnswer
 
 Patch = pytest.MonkeyPatch
 Break: TypeAlias = Callable[[Patch], None]

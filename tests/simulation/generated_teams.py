@@ -5,9 +5,9 @@
 
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
-from muster.scenarios.shifts.cases import POSE_ERROR_M, POSE_LAG_S, shift_of
+from muster.selftest.shifts.cases import POSE_ERROR_M, POSE_LAG_S, shift_of
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.given_team import GivenTeam
-from muster.simulation.run import REAL_SKILLS
 
 
 def given_team(case):

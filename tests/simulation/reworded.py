@@ -75,8 +75,8 @@ def decisions(path):
     from muster.dashboard.banners import banners_of
     from muster.dashboard.fallbacks import fallbacks_in
     from muster.dashboard.web.event_list import EventList
-    from muster.scenarios.shifts.run import ShiftRun
-    from muster.scenarios.shifts.shift_file import read_shift
+    from muster.selftest.shifts.run import ShiftRun
+    from muster.selftest.shifts.shift_file import read_shift
 
     run, found, heard = ShiftRun(read_shift(Path(path))), [], []
     state, agenda = run.link.observer, run.team.agenda

@@ -7,7 +7,7 @@ import msgspec
 from tests.simulation.test_progress import ROOMS
 
 from muster.core.types import Stop, TaskSpec
-from muster.scenarios.shifts.shift import Event, Happening, Shift
+from muster.selftest.shifts.shift import Event, Happening, Shift
 
 
 def order(at, place, robot='', kind='go_to', **more):

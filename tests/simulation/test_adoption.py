@@ -12,10 +12,10 @@ import pytest
 from muster.core.hierarchy.parent.adoption import Adoption
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import RobotId, Stop, Submit, TaskSpec
-from muster.simulation import run as simulated
+from muster.selftest.teams import run as simulated
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import BodyFault, Crash, DiskFailure, Fault, Partition
 from muster.simulation.robot import replicas_of
-from muster.simulation.run import TeamRun
 
 SQUAD_2 = ('robot_4', 'robot_5', 'robot_6')
 OTHERS = ('robot_1', 'robot_2', 'robot_3', 'robot_7', 'robot_8', 'robot_9')

@@ -7,8 +7,8 @@ import pytest
 from msgspec.structs import replace
 from tests.simulation.small_shifts import in_the_rooms
 
-from muster.scenarios.shifts.run import ShiftRun
-from muster.scenarios.shifts.shift import Event, Happening
+from muster.selftest.shifts.run import ShiftRun
+from muster.selftest.shifts.shift import Event, Happening
 
 
 @pytest.mark.parametrize('unfit_s', [28.0, 54.0], ids=['before the alert', 'after it'])

@@ -11,8 +11,8 @@ import pytest
 
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.types import TaskState
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import BadWeather, BodyFault, Crash, Fault, Partition
-from muster.simulation.run import TeamRun
 
 
 def work_piles_up() -> list[Fault]:

@@ -19,9 +19,9 @@ from muster.execution.seen_floor import Ahead, View
 from muster.execution.senses.detections import Detections
 from muster.execution.senses.ranges import RangeInputs
 from muster.models.vision.camera_reader import CameraReader
-from muster.scenarios.shifts.features import exercised, features_of
-from muster.scenarios.shifts.generator import draw_shift
-from muster.scenarios.shifts.run import run_shift
+from muster.selftest.shifts.features import exercised, features_of
+from muster.selftest.shifts.generator import draw_shift
+from muster.selftest.shifts.run import run_shift
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.testing import VirtualTeam
 

@@ -18,7 +18,7 @@ from muster.core.types import Pose2D
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import SkillStep, Twist2D
 from muster.runtime.files.world_file import World
-from muster.scenarios.shifts.run import run_shift
+from muster.selftest.shifts.run import run_shift
 from muster.simulation.referees.rules import to_inner_lane
 
 PLACES = {

@@ -10,10 +10,10 @@ import pytest
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.requests.rescue import STAND_BY
 from muster.core.types import TaskState
-from muster.simulation import run as simulated
+from muster.selftest.teams import run as simulated
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import BodyFault, Crash
 from muster.simulation.robot import replicas_of
-from muster.simulation.run import TeamRun
 
 
 def test_a_robot_of_another_squad_comes_where_a_whole_squad_has_fallen(

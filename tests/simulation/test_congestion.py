@@ -11,9 +11,9 @@ import pytest
 
 from muster.core.raft.timing import WIFI
 from muster.core.types import Stop, Submit, TaskSpec
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import ThinNetwork
 from muster.simulation.result import RunResult
-from muster.simulation.run import TeamRun
 
 BEGINS_S, LASTS_S = 5.0, 20.0
 

@@ -11,9 +11,9 @@ from functools import partial
 import pytest
 
 from muster.core.types import RobotId, Stop, Submit, TaskSpec
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import Crash, HomeStay, TeamPause
 from muster.simulation.result import RunResult
-from muster.simulation.run import TeamRun
 
 SECONDS = 40.0
 PAUSED = r'robot_\d+ team_paused'

@@ -14,10 +14,10 @@ from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import Event, SkillEnded
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, Stop, TaskSpec
+from muster.selftest.teams import body as bodies
+from muster.selftest.teams.body import Body
 from muster.simulation.agenda import Agenda
-from muster.simulation.bodies import body as bodies
 from muster.simulation.bodies.battery import Battery
-from muster.simulation.bodies.body import Body
 from muster.simulation.referees.energy import DOUBTS_S, TOLERANCE, EnergyReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
 

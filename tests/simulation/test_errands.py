@@ -13,8 +13,8 @@ from tests.virtual_hall import write_hall
 from muster.core.types import Outcome
 from muster.core.waits import WaitKind
 from muster.execution.skills import SkillStep
-from muster.scenarios.shifts.run import ShiftRun
-from muster.scenarios.shifts.shift import Event, Happening
+from muster.selftest.shifts.run import ShiftRun
+from muster.selftest.shifts.shift import Event, Happening
 from muster.testing import VirtualTeam
 
 DOCKED = ROOMS | {'places': ROOMS['places'] | {'c': {'x': 0, 'y': 3, 'kind': 'dock'}}}

@@ -28,10 +28,10 @@ from muster.core.waits import WaitKind
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
-from muster.scenarios.shifts.cases import draw_case
+from muster.selftest.shifts.cases import draw_case
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.faults import Crash
 from muster.simulation.given_team import GivenTeam
-from muster.simulation.run import REAL_SKILLS
 from muster.simulation.simulated_run import SimulatedRun
 
 STARTS = {f'r{n}': Pose2D(2.0 * n, 2.0) for n in range(6)}

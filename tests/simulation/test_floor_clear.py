@@ -11,9 +11,9 @@ from muster.core.types import ClearFloor, Pose2D, Stop, Submit, TaskSpec, TaskSt
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.faults import Crash
 from muster.simulation.given_team import GivenTeam
-from muster.simulation.run import REAL_SKILLS
 from muster.simulation.simulated_run import SimulatedRun
 
 HALL = World.model_validate(

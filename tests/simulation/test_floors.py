@@ -13,7 +13,7 @@ from click.testing import CliRunner
 from muster.cli.commands.simulate import simulate
 from muster.core.types import Pose2D, Stop, Submit, TaskSpec, separation
 from muster.execution.floor_guard import FloorGuard
-from muster.scenarios.shifts.cases import draw_case, run_case, shrink_case
+from muster.selftest.shifts.cases import draw_case, run_case, shrink_case
 from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.faults import Stall
 from muster.sites.world_checks import check_world

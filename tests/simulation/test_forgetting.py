@@ -9,7 +9,7 @@ import pytest
 
 from muster.core.coordinator.leader import oblivion
 from muster.core.ledger.state import LedgerState
-from muster.simulation.run import TeamRun
+from muster.selftest.teams.run import TeamRun
 
 FORGETFUL = {'KEPT': 3, 'AGE_S': 15.0, 'WORTH': 2, 'LOOK_S': 1.0}
 

@@ -12,8 +12,8 @@ import pytest
 
 from muster.core.raft import Entry, HardState, Membership, Snapshot
 from muster.core.types import ProtocolError
-from muster.simulation.consensus.answers import check_answers
-from muster.simulation.consensus.faults import (
+from muster.selftest.consensus.answers import check_answers
+from muster.selftest.consensus.faults import (
     CHANGES,
     LEADER,
     Absence,
@@ -24,7 +24,7 @@ from muster.simulation.consensus.faults import (
     draw_schedule,
     with_leader,
 )
-from muster.simulation.consensus.key_values import (
+from muster.selftest.consensus.key_values import (
     Append,
     Command,
     CompareAndSet,
@@ -32,8 +32,8 @@ from muster.simulation.consensus.key_values import (
     Read,
     Write,
 )
-from muster.simulation.consensus.nemesis import MOST_VOTERS, changed
-from muster.simulation.consensus.stored import Stored
+from muster.selftest.consensus.nemesis import MOST_VOTERS, changed
+from muster.selftest.consensus.stored import Stored
 from muster.simulation.faults import Crash, Partition
 from muster.simulation.referees.referee import InvariantViolationError
 

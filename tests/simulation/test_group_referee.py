@@ -15,11 +15,11 @@ from typing import TypeAlias
 
 import pytest
 
-from muster.simulation.consensus.campaign import shrink_group_failure
-from muster.simulation.consensus.faults import ClockDrift, GroupFault, MembershipChange
-from muster.simulation.consensus.run import GroupRun
+from muster.selftest.consensus.campaign import shrink_group_failure
+from muster.selftest.consensus.faults import ClockDrift, GroupFault, MembershipChange
+from muster.selftest.consensus.run import GroupRun
+from muster.selftest.shrink import promise_of
 from muster.simulation.faults import Partition
-from muster.simulation.shrink import promise_of
 
 from . import broken_coordinators
 from . import broken_members as broken

@@ -15,12 +15,12 @@ from collections.abc import Iterable
 import msgspec
 import pytest
 
-from muster.simulation.consensus.campaign import (
+from muster.selftest.consensus.campaign import (
     GroupCampaignResult,
     run_group_campaign,
     shrink_group_failure,
 )
-from muster.simulation.consensus.faults import (
+from muster.selftest.consensus.faults import (
     Absence,
     DiskHang,
     DiskLoss,
@@ -28,7 +28,7 @@ from muster.simulation.consensus.faults import (
     MembershipChange,
     Transfer,
 )
-from muster.simulation.consensus.run import SIZES, GroupResult, GroupRun, size_of
+from muster.selftest.consensus.run import SIZES, GroupResult, GroupRun, size_of
 from muster.simulation.faults import Crash, Partition, Stall
 
 FAST = range(48)
@@ -89,7 +89,7 @@ def test_the_same_seed_gives_the_same_run() -> None:
 def test_a_run_does_not_depend_on_the_process_it_is_made_in() -> None:
     """Nor on the order in which Python's sets happen to be."""
     program = (
-        'import hashlib; from muster.simulation.consensus.run import GroupRun\n'
+        'import hashlib; from muster.selftest.consensus.run import GroupRun\n'
         'for seed in range(4):\n'
         '    run = GroupRun(seed).run()\n'
         '    print(hashlib.sha256("\\n".join(run.trace).encode()).hexdigest(), run.events)\n'

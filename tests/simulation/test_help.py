@@ -38,11 +38,11 @@ from muster.execution.skills import SkillStep, Trouble, Twist2D, ask_for_help
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
-from muster.scenarios.shifts.cases import draw_case
+from muster.selftest.shifts.cases import draw_case
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.faults import BodyFault, Crash, Partition
 from muster.simulation.given_team import GivenTeam
 from muster.simulation.referees.referee import InvariantViolationError
-from muster.simulation.run import REAL_SKILLS
 from muster.simulation.simulated_run import SimulatedRun
 from muster.skills.pick_drop import Drop, Pick
 

@@ -15,9 +15,9 @@ from muster.core.ledger.task import Task
 from muster.core.patches import patch_of
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import Confirm, Step, Stop, Submit, TaskSpec, TaskState
-from muster.simulation.bodies import body
+from muster.selftest.teams import body
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import LateConfirmation
-from muster.simulation.run import TeamRun
 
 STOPS = (Stop(place='place_11'),)
 HELD_UP = 'robot_1'
@@ -32,8 +32,8 @@ class Site:
         self.patch = patch
         patch.setattr(body, 'FAILURE_RATE', 0.0)
         patch.setattr(body, 'ANY_S', (1.0, 1.0))
-        patch.setattr('muster.simulation.run.CHARGED', (1.0, 1.0))
-        patch.setattr('muster.simulation.run.SQUAD_SIZES', (SizeLimits(),))
+        patch.setattr('muster.selftest.teams.run.CHARGED', (1.0, 1.0))
+        patch.setattr('muster.selftest.teams.run.SQUAD_SIZES', (SizeLimits(),))
         self.run = TeamRun(1, robots, 0.0, (), squads=squads, has_operators=False, has_zones=False)
         self.run.begin()
         self.wait(4.0)

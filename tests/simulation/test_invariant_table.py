@@ -7,8 +7,8 @@ import re
 
 import pytest
 
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.referees.table import INVARIANTS
-from muster.simulation.run import TeamRun
 
 
 def left_out(run):

@@ -10,8 +10,8 @@ import pytest
 
 from muster.core.coordinator.execution import mission
 from muster.core.types import Confirm, Step, Stop, Submit, TaskSpec, TaskState
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import Crash, TeamPause
-from muster.simulation.run import TeamRun
 
 
 def go(place):

@@ -11,10 +11,10 @@ from muster.core.coordinator.base.log_identity import TERMS_SKIPPED
 from muster.core.types import ClearFloor, Leave, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
+from muster.selftest.operators.staff import Staff
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.faults import Replacement
 from muster.simulation.given_team import GivenTeam
-from muster.simulation.operators.staff import Staff
-from muster.simulation.run import REAL_SKILLS
 from muster.simulation.simulated_run import SimulatedRun
 
 from .test_witness import ask, reach, until

@@ -17,8 +17,8 @@ from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.wire import pack, unpack
 from muster.core.trust.keyring import Cover
 from muster.core.types import ProtocolError
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.robot import SimulatedRobot
-from muster.simulation.run import TeamRun
 
 LIAR = 'robot_2'
 NUMBERS = (0, -1, 1, 7, 2**31, 2**53, 2**63 - 1, -(2**63))

@@ -13,10 +13,11 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.ledger.features import SUPPORTED
 from muster.core.raft.timing import LAN
 from muster.core.types import Stop, Submit, TaskSpec
-from muster.simulation.faults import LostLog, OldRelease, draw_schedule
-from muster.simulation.operators.drawn_work import PLACES
+from muster.selftest.operators.drawn_work import PLACES
+from muster.selftest.teams.run import TeamRun
+from muster.selftest.teams.schedule import draw_schedule
+from muster.simulation.faults import LostLog, OldRelease
 from muster.simulation.result import RunResult
-from muster.simulation.run import TeamRun
 
 
 def lose_the_only_other_copy(is_restored: bool) -> tuple[TeamRun, RunResult]:

@@ -8,8 +8,8 @@ from __future__ import annotations
 import pytest
 
 from muster.core.coordinator.requests import reception
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import FILE_CHANGES, OtherFiles, ReusedId
-from muster.simulation.run import TeamRun
 
 
 @pytest.mark.sweep

@@ -3,8 +3,8 @@
 
 """A member that was away while a robot joined follows that robot once it leads."""
 
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import Crash, Visit
-from muster.simulation.run import TeamRun
 
 
 def test_a_returning_member_follows_a_leader_that_it_has_never_met():

@@ -9,8 +9,8 @@ import pytest
 
 from muster.core.raft.timing import WIFI
 from muster.core.types import RobotId
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import DeafLink
-from muster.simulation.run import TeamRun
 
 CUT_S, LASTS_S = 35.0, 25.0
 

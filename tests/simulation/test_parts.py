@@ -20,10 +20,12 @@ from muster.core.coordinator.base.effects import Persist, StartTask, StopTask
 from muster.core.coordinator.base.events import Event, SkillEnded
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, TaskSpec
+from muster.selftest.shrink import shrink_schedule
+from muster.selftest.teams.body import STOP_S, Body
+from muster.selftest.teams.schedule import draw_schedule
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import COMMAND_TIMEOUT_S
 from muster.simulation.bodies.battery import Battery
-from muster.simulation.bodies.body import STOP_S, Body
 from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.faults import (
@@ -36,12 +38,10 @@ from muster.simulation.faults import (
     Partition,
     Pinning,
     Stall,
-    draw_schedule,
 )
 from muster.simulation.network import Network
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
-from muster.simulation.shrink import shrink_schedule
 from muster.simulation.vehicles.faults import VehicleFault
 
 # Time

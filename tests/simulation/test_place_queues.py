@@ -16,9 +16,9 @@ from muster.core.ledger.task import Task
 from muster.core.types import Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
-from muster.simulation.floors.generator import Site, draw_site
+from muster.selftest.floors.generator import Site, draw_site
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.given_team import GivenTeam
-from muster.simulation.run import REAL_SKILLS
 from muster.simulation.simulated_run import SimulatedRun
 
 ROBOTS = ('r1', 'r2', 'r3')

@@ -8,9 +8,9 @@ import pytest
 from muster.core.coordinator.base.recovery import recovery_records
 from muster.core.coordinator.base.replica import Replica, encode_records
 from muster.core.ledger.commands import RecoverTeam
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import LostMajority
 from muster.simulation.referees.referee import Referee
-from muster.simulation.run import TeamRun
 
 AT = 1.8e9
 

@@ -14,9 +14,9 @@ import math
 import pytest
 
 from muster.core.coordinator.execution.performer import Performer
-from muster.simulation.campaign import run_of, shrink_failure
+from muster.selftest.teams.campaign import run_of, shrink_failure
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import BadWeather, Crash, DiskFailure, Partition
-from muster.simulation.run import TeamRun
 
 from . import broken_coordinators as broken
 

@@ -9,8 +9,8 @@ from tests.core.ledger.stage import Stage
 from muster.core.hierarchy.restored_ledger import restored_ledger
 from muster.core.hierarchy.restored_logs import restored_logs
 from muster.core.types import Interrupt, Stop, TaskState
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.referees.referee import Referee
-from muster.simulation.run import TeamRun
 
 GENERATION = 1_800_000_000_000
 

@@ -13,8 +13,8 @@ from muster.core.types import Outcome, Step, Submit, TaskSpec, TaskState
 from muster.execution.skills import Result, SkillStep
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.given_team import GivenTeam
-from muster.simulation.run import REAL_SKILLS
 from muster.simulation.simulated_run import SimulatedRun
 
 from .test_evacuation import STARTS, ask, hall

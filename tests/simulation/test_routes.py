@@ -10,8 +10,8 @@ import pytest
 from muster.core.site.rules import SiteRules
 from muster.core.types import SetLane, Stop, Submit, TaskSpec
 from muster.execution.authority import Authority
-from muster.simulation.run import TeamRun
-from muster.simulation.sites import RULES, grid
+from muster.selftest.teams.run import TeamRun
+from muster.selftest.teams.sites import RULES, grid
 
 
 def walk(*places: str, closed: tuple[str, str] | None = None) -> TeamRun:
@@ -47,6 +47,6 @@ def test_a_body_that_ignores_a_direction_is_caught(monkeypatch: pytest.MonkeyPat
     assert (result.violation, result.tasks) == ('', {'DONE': 1})
     run = walk('place_01', 'place_00')
     both_ways = SiteRules(lifts=RULES.lifts, first_level=RULES.first_level)
-    monkeypatch.setattr('muster.simulation.sites.RULES', both_ways)
+    monkeypatch.setattr('muster.selftest.teams.sites.RULES', both_ways)
     run.robots['robot_1'].body._roadmap = grid(has_levels=True)
     assert 'against the one-way lane' in run.run().violation

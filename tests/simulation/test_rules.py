@@ -10,7 +10,7 @@ import pytest
 from muster.core.types import AnswerHelp, Pose2D, Step, Stop, Submit, TaskSpec, TaskState
 from muster.execution.skills import Twist2D
 from muster.runtime.files.world_file import World
-from muster.scenarios.shifts.cases import draw_case, run_case
+from muster.selftest.shifts.cases import draw_case, run_case
 
 from . import test_evacuation, test_help
 

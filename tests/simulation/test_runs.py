@@ -14,10 +14,10 @@ import msgspec
 import pytest
 
 from muster.core import kernel
-from muster.simulation.campaign import run_campaign, run_of, shrink_failure
+from muster.selftest.teams.campaign import run_campaign, run_of, shrink_failure
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import Crash, Partition, Visit
 from muster.simulation.result import RunResult
-from muster.simulation.run import TeamRun
 
 SHORT_S = 20.0
 LONG_S = 35.0
@@ -33,7 +33,7 @@ def test_the_same_seed_gives_the_same_run() -> None:
 def test_a_run_does_not_depend_on_the_process_it_is_made_in() -> None:
     """Nor on the order in which Python's sets happen to be."""
     program = (
-        'import hashlib; from muster.simulation.run import TeamRun\n'
+        'import hashlib; from muster.selftest.teams.run import TeamRun\n'
         'for seed in range(3):\n'
         '    run = TeamRun(seed, 5, 20.0).run()\n'
         '    print(hashlib.sha256("\\n".join(run.trace).encode()).hexdigest(), run.events)\n'

@@ -9,10 +9,10 @@ import pytest
 
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import RobotId, Stop, Submit, TaskSpec
-from muster.simulation import run as simulated
+from muster.selftest.teams import run as simulated
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import Crash
 from muster.simulation.robot import replicas_of
-from muster.simulation.run import TeamRun
 
 LOST = ('robot_1', 'robot_4', 'robot_7')
 FOR_GOOD = 1000.0

@@ -12,8 +12,8 @@ from tests.simulation.small_shifts import fall, in_the_rooms, order
 from muster.cli.main import cli
 from muster.core.types import ConfigurationError
 from muster.runtime.files.scenario_file import read_scenario
-from muster.scenarios.shifts.run import run_shift
-from muster.scenarios.shifts.shift_file import shift_in, shift_text, write_scenario
+from muster.selftest.shifts.run import run_shift
+from muster.selftest.shifts.shift_file import shift_in, shift_text, write_scenario
 from muster.simulation.faults import Stall
 from muster.testing import VirtualTeam
 

@@ -18,11 +18,11 @@ from muster.core.types import HAND_OVER
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal_fields import IGNORED
-from muster.scenarios.shifts import sweep
-from muster.scenarios.shifts.features import FEATURES, exercised, features_of, pairs_of
-from muster.scenarios.shifts.generator import Draft
-from muster.scenarios.shifts.run import ShiftRun, run_shift
-from muster.scenarios.shifts.shift import Situation
+from muster.selftest.shifts import sweep
+from muster.selftest.shifts.features import FEATURES, exercised, features_of, pairs_of
+from muster.selftest.shifts.generator import Draft
+from muster.selftest.shifts.run import ShiftRun, run_shift
+from muster.selftest.shifts.shift import Situation
 
 EXEMPT = {
     'the client turns a date into the team time that a drawn duration also gives': (

@@ -32,10 +32,10 @@ from muster.scenarios.checks import finding
 from muster.scenarios.checks.causes import Causes
 from muster.scenarios.checks.track import Track
 from muster.scenarios.checks.truth import Fact
-from muster.scenarios.shifts.crew import renamed
-from muster.scenarios.shifts.run import ShiftRun, run_shift
-from muster.scenarios.shifts.shift import Event, Happening
-from muster.scenarios.shifts.shift_file import read_shift
+from muster.selftest.shifts.crew import renamed
+from muster.selftest.shifts.run import ShiftRun, run_shift
+from muster.selftest.shifts.shift import Event, Happening
+from muster.selftest.shifts.shift_file import read_shift
 from muster.simulation.bodies.executor_body import ExecutorBody
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.progress import has_ample_charge, has_route

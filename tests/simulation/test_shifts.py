@@ -19,11 +19,11 @@ from muster.core.coordinator.execution.waiting import Waiting
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import MISSION, ConfigurationError, Step, Stop, TaskSpec
 from muster.core.waits import Wait, WaitKind
-from muster.scenarios.shifts import generator, sweep
-from muster.scenarios.shifts.requests import Subjects, draw_arguments
-from muster.scenarios.shifts.run import run_shift
-from muster.scenarios.shifts.shift import Event, Happening, Moment, Situation
-from muster.scenarios.shifts.shift_file import read_shift, shift_text
+from muster.selftest.shifts import generator, sweep
+from muster.selftest.shifts.requests import Subjects, draw_arguments
+from muster.selftest.shifts.run import run_shift
+from muster.selftest.shifts.shift import Event, Happening, Moment, Situation
+from muster.selftest.shifts.shift_file import read_shift, shift_text
 from muster.simulation.referees.exemptions import Exemption
 
 STORED = Path(__file__).with_name('shifts')

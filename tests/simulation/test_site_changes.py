@@ -27,10 +27,10 @@ from muster.core.types import (
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
-from muster.scenarios.shifts.site_changes import SiteChanges
+from muster.selftest.shifts.site_changes import SiteChanges
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.faults import Crash
 from muster.simulation.given_team import GivenTeam
-from muster.simulation.run import REAL_SKILLS
 from muster.simulation.simulated_run import SimulatedRun
 from muster.sites.versions import prepare_version
 from muster.sites.writing import world_text

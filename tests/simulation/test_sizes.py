@@ -9,9 +9,9 @@ import pytest
 
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import GroupId, RobotId
-from muster.simulation import run as simulated
+from muster.selftest.teams import run as simulated
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import Crash, Fault, Pinning
-from muster.simulation.run import TeamRun
 
 FOR_GOOD = 1000.0
 SQUAD_1 = ('robot_1', 'robot_2', 'robot_3')

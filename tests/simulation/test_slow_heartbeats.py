@@ -12,7 +12,7 @@ from muster.cli.main import cli
 from muster.client.exits import ExitCode
 from muster.core.types import ConfigurationError, TaskState, separation
 from muster.runtime.files.scenario_file import read_scenario
-from muster.scenarios.shifts.run import rehearse_stage
+from muster.scenarios.play.rehearsal import rehearse_stage
 from muster.testing import VirtualTeam
 
 WALK = {'name': 'walk', 'at': 1, 'kind': 'go_to', 'stops': ['north_mid']}

@@ -16,11 +16,11 @@ from muster.core.coordinator.base.events import SkillEnded
 from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.membership.config import MembershipConfig
 from muster.core.types import Outcome, Stop, Submit, TaskSpec
-from muster.simulation.bodies.body import Body
-from muster.simulation.campaign import run_campaign
+from muster.selftest.teams.body import Body
+from muster.selftest.teams.campaign import run_campaign
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import Crash, Fault, Partition
 from muster.simulation.result import RunResult
-from muster.simulation.run import TeamRun
 
 SQUAD_2 = ('robot_4', 'robot_5', 'robot_6')
 SECONDS = 40.0

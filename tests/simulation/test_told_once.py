@@ -15,7 +15,7 @@ from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import GroupId
 from muster.invariants.retelling import Retelling
-from muster.simulation.run import TeamRun
+from muster.selftest.teams.run import TeamRun
 
 KILLS = 20
 SECONDS = 40.0

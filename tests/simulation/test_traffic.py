@@ -12,7 +12,7 @@ import pytest
 from muster.core.coordinator.execution.right_of_way import RightOfWay
 from muster.core.hierarchy.child.wishes import Wishes
 from muster.core.hierarchy.parent.turns import Turns
-from muster.simulation.run import TeamRun
+from muster.selftest.teams.run import TeamRun
 
 
 def with_zones(seed, faults):

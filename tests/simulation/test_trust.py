@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 
+from muster.selftest.teams.run import TeamRun
 from muster.simulation.faults import BadWeather, Revocation
-from muster.simulation.run import TeamRun
 
 STOLEN = 'robot_2'
 

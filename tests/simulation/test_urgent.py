@@ -10,7 +10,7 @@ from functools import partial
 import pytest
 
 from muster.core.types import Stop, Submit, TaskSpec
-from muster.simulation.run import TeamRun
+from muster.selftest.teams.run import TeamRun
 
 
 @pytest.mark.slow

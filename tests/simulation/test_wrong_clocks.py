@@ -10,8 +10,9 @@ from tests.virtual_hall import WORLD, write_hall
 
 from muster.core.time_steps import DAY_S, YEAR_S
 from muster.core.types import SetTime, Stop, Submit, TaskSpec, TaskState
-from muster.simulation.faults import CLOCK_ERRORS_S, WrongClock
-from muster.simulation.run import TeamRun
+from muster.selftest.teams.run import TeamRun
+from muster.selftest.teams.schedule import CLOCK_ERRORS_S
+from muster.simulation.faults import WrongClock
 from muster.testing import VirtualTeam
 
 

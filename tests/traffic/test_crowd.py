@@ -7,8 +7,8 @@ import pytest
 
 from muster.core.floor.controller import TrafficController
 from muster.core.types import ClearFloor, Leave, Pose2D, separation
+from muster.selftest.teams.campaign import is_crowded, run_of
 from muster.simulation.bodies.terrain import Terrain
-from muster.simulation.campaign import is_crowded, run_of
 from muster.simulation.referees.referee import InvariantViolationError
 
 from .floors import Site, hall, in_aisles, shelves, two_rooms

@@ -11,8 +11,8 @@ from muster.core.floor.config import FloorConfig
 from muster.core.floor.controller import TrafficController
 from muster.core.types import Pose2D, SetLane, TaskState, separation
 from muster.execution.skills import SkillStep, Twist2D
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.faults import Partition
-from muster.simulation.run import REAL_SKILLS
 
 from .floors import Site, closet, hall, shelves, two_rooms
 

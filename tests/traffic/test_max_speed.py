@@ -9,8 +9,8 @@ import pytest
 
 from muster.core.types import ConfigurationError
 from muster.execution.skills import SkillStep, Twist2D
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.bodies.legs import KinematicLegs
-from muster.simulation.run import REAL_SKILLS
 
 from .floors import Site, two_rooms
 

@@ -14,8 +14,8 @@ from muster.core.floor.carrying.positions import Positions
 from muster.core.types import PauseRobot, TaskState, separation
 from muster.execution.safeguards import pair_role
 from muster.execution.skills import Twist2D
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.referees.referee import InvariantViolationError
-from muster.simulation.run import REAL_SKILLS
 from muster.skills.carry_together import CarryTogether
 
 from .floors import Site, hall

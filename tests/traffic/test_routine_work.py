@@ -19,7 +19,7 @@ from muster.execution.executor import SkillExecutor
 from muster.execution.skills import BodyView, Twist2D
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
-from muster.simulation.run import REAL_SKILLS
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.sites.versions import prepare_version
 
 from .floors import Site, hall

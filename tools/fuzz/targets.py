@@ -77,8 +77,8 @@ from muster.runtime.storage.wal_format import (
     frames_behind,
     read_header,
 )
-from muster.scenarios.shifts.generator import draw_shift
-from muster.scenarios.shifts.shift_file import read_shift, shift_text
+from muster.selftest.shifts.generator import draw_shift
+from muster.selftest.shifts.shift_file import read_shift, shift_text
 from muster.sites import load_site
 from muster.sites.checking import check_file
 from muster.vda5050.codec import Codec, Publication

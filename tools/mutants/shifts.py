@@ -220,7 +220,7 @@ SHIFTS = (
     ),
     Mutant(
         'the crew tows a stranded vehicle only to its home',
-        'scenarios/shifts/crew.py',
+        'selftest/shifts/crew.py',
         'if _is_clear(at, bodies) and not',
         'if at == home and _is_clear(at, bodies) and not',
         _stored('home_of_stranded_vehicle_is_taken'),

@@ -20,7 +20,7 @@ from muster.core.floor.planning.arc_costs import ArcCosts
 from muster.core.floor.work import SliceSpentError, Work
 from muster.core.site.rules import RouteConditions
 from muster.core.types import OBSTACLE, Blocker
-from muster.simulation.floors.generator import draw_site
+from muster.selftest.floors.generator import draw_site
 from muster.simulation.referees.geometry import to_segment
 
 from .desk import graph_of, strip

@@ -25,7 +25,7 @@ from muster.models.selection.sharing.caller import (
 )
 from muster.models.selection.sharing.colleague import Told
 from muster.models.selection.sharing.counter import Counter
-from muster.simulation.questions import Day, Squad, Takes, spend
+from muster.selftest.questions import Day, Squad, Takes, spend
 
 QUICK = Told(waited_s=0.0, took_s=0.02, waiting=0)
 

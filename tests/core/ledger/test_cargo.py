@@ -24,7 +24,7 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
-from muster.simulation.run import TeamRun
+from muster.selftest.teams.run import TeamRun
 
 HELD = Cargo('medicine', 'r1', 1, Stop(place='shelf_a'))
 LEFT = msgspec.structs.replace(HELD, left_at='1.6,0.0')

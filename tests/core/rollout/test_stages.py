@@ -12,7 +12,7 @@ from muster.core.model_versions import LADDER_FILE, Gates, ModelFile, Phase, Rol
 from muster.core.services.rollout.agent import LadderStatus
 from muster.core.services.rollout.types.plans import version_of
 from muster.core.types import Outcome, StartRollout, SteerRollout
-from muster.simulation.run import TeamRun
+from muster.selftest.teams.run import TeamRun
 
 HASH = 'a' * 64
 FILE = ModelFile(LADDER_FILE, 10, HASH, HASH)

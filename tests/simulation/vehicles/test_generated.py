@@ -14,7 +14,7 @@ from click.testing import CliRunner
 
 from muster.cli.commands.simulate import simulate
 from muster.core.types import Stop, Submit, TaskSpec, separation
-from muster.scenarios.shifts.cases import draw_mixed_case, draw_plain_case, run_case, shrink_case
+from muster.selftest.shifts.cases import draw_mixed_case, draw_plain_case, run_case, shrink_case
 from muster.simulation.vehicles import faults
 from muster.sites.world_checks import check_world
 
@@ -85,7 +85,7 @@ def test_a_vehicle_charges_on_request_on_a_site_with_docks_for_robots():
 
 
 def test_a_task_that_is_refused_is_a_failure_which_is_shrunk(monkeypatch):
-    monkeypatch.setattr('muster.scenarios.shifts.shift_file.DRAIN_S', 8.0)
+    monkeypatch.setattr('muster.selftest.shifts.shift_file.DRAIN_S', 8.0)
     lost = Submit('lost', TaskSpec(kind='go_to', stops=(Stop(place='nowhere'),)))
     schedule = (faults.BrokerOutage(2.0, 1.0),)
     case = replace(draw_mixed_case(0, 1, 120.0), tasks=((2.0, lost),), faults=schedule)

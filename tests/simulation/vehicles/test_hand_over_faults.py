@@ -9,9 +9,10 @@ import pytest
 from tests.simulation.vehicles.test_generated import EFFECTS
 from tests.simulation.vehicles.test_hand_over import HandOverYard
 
-from muster.scenarios.shifts.cases import NEMESIS
-from muster.simulation.faults import Partition, draw_schedule
-from muster.simulation.vehicles.generator import draw_faults
+from muster.selftest.floors.vehicle_generator import draw_faults
+from muster.selftest.shifts.cases import NEMESIS
+from muster.selftest.teams.schedule import draw_schedule
+from muster.simulation.faults import Partition
 
 ROBOTS = ('robot_1', 'robot_2', 'robot_3')
 FAULTS_UNTIL_S = 90.0

@@ -19,9 +19,9 @@ from muster.core.types import Request, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
+from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.faults import Fault
 from muster.simulation.given_team import GivenTeam
-from muster.simulation.run import REAL_SKILLS
 from muster.simulation.simulated_run import SimulatedRun
 from muster.simulation.vehicles.fleet import VehicleSetup
 

@@ -73,10 +73,9 @@ def rehearse(
     from muster.dashboard.fallbacks import STAND_IN
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
-    from muster.scenarios.play.rehearsal import RehearsalResult
+    from muster.scenarios.play.rehearsal import RehearsalResult, rehearse_stage
     from muster.scenarios.play.rehearsal_fields import ignored_in, sensors_of
     from muster.scenarios.play.slow_heartbeats import require_no_faults
-    from muster.scenarios.shifts.run import rehearse_stage
     from muster.simulation.crew import results_of
     from muster.simulation.injector import FAULT_MARK
     from muster.simulation.result import sum_up
@@ -85,6 +84,10 @@ def rehearse(
     stage = read_scenario(file)
     check_stage(stage)
     play = partial(rehearse_stage, slow_heartbeats=slow_heartbeats)
+    if stage.scenario.shift:
+        from muster.selftest.shifts.run import rehearse_shift
+
+        play = partial(rehearse_shift)
     ignored = ignored_in(stage)
     flag = ' --slow-heartbeats' if slow_heartbeats else ''
     if slow_heartbeats:

@@ -38,10 +38,10 @@ from muster.runtime.preparation import prepare_kernels
 from muster.runtime.processes.stop_signals import StopSignals
 
 if TYPE_CHECKING:
-    from muster.scenarios.shifts.cases import Case
-    from muster.scenarios.shifts.shift import Shift
-    from muster.simulation.consensus.campaign import GroupCampaignResult
-    from muster.simulation.consensus.run import GroupResult
+    from muster.selftest.consensus.campaign import GroupCampaignResult
+    from muster.selftest.consensus.run import GroupResult
+    from muster.selftest.shifts.cases import Case
+    from muster.selftest.shifts.shift import Shift
     from muster.simulation.result import CampaignResult, RunResult
 
 DEFAULT_SEEDS = range(200)
@@ -65,15 +65,15 @@ class _Runs:
     has_rules: bool = False
 
     def case(self, seed: int) -> Case:
-        from muster.scenarios.shifts.cases import draw_case, draw_mixed_case
+        from muster.selftest.shifts.cases import draw_case, draw_mixed_case
 
         if self.group == 'vehicles':
             return draw_mixed_case(seed, self.robots, self.seconds)
         return draw_case(seed, self.robots, self.seconds, self.has_neighbours, self.has_rules)
 
     def shift(self, seed: int) -> Shift:
-        from muster.scenarios.shifts.cases import shift_of
-        from muster.scenarios.shifts.generator import draw_shift
+        from muster.selftest.shifts.cases import shift_of
+        from muster.selftest.shifts.generator import draw_shift
 
         if self.group == 'shifts':
             return draw_shift(seed, self.robots, self.seconds)
@@ -234,7 +234,7 @@ def simulate(
     seconds = seconds or SECONDS.get(group, TEAM_SECONDS)
     runs = _Runs(group, robots, squads, seconds, neighbours, rules)
     if scenario:
-        from muster.scenarios.shifts.shift_file import read_shift
+        from muster.selftest.shifts.shift_file import read_shift
 
         _write(scenario, read_shift(replay) if replay else runs.shift((seeds or DEFAULT_SEEDS)[0]))
         return
@@ -272,9 +272,9 @@ def _missed(result: CampaignResult | GroupCampaignResult) -> tuple[str, ...]:
 
 
 def _save(file: Path, failure: RunResult | GroupResult, runs: _Runs) -> None:
-    from muster.scenarios.shifts.generator import draw_shift
-    from muster.scenarios.shifts.shift_file import shift_text
-    from muster.scenarios.shifts.sweep import as_played
+    from muster.selftest.shifts.generator import draw_shift
+    from muster.selftest.shifts.shift_file import shift_text
+    from muster.selftest.shifts.sweep import as_played
     from muster.simulation.result import RunResult
 
     assert isinstance(failure, RunResult)
@@ -284,7 +284,7 @@ def _save(file: Path, failure: RunResult | GroupResult, runs: _Runs) -> None:
 
 
 def _write(folder: Path, shift: Shift) -> None:
-    from muster.scenarios.shifts.shift_file import write_scenario
+    from muster.selftest.shifts.shift_file import write_scenario
 
     try:
         folder.mkdir(parents=True)
@@ -297,8 +297,8 @@ def _write(folder: Path, shift: Shift) -> None:
 
 
 def _replay(file: Path, trace: bool, as_json: bool) -> ExitCode:
-    from muster.scenarios.shifts.run import run_shift
-    from muster.scenarios.shifts.shift_file import read_shift
+    from muster.selftest.shifts.run import run_shift
+    from muster.selftest.shifts.shift_file import read_shift
     from muster.simulation.result import sum_up
 
     shift, began = read_shift(file), time.monotonic()
@@ -321,9 +321,9 @@ def _endless(seeds: range | None, stop: StopSignals) -> Iterator[int]:
 
 
 def _trace(runs: _Runs, seed: int) -> ExitCode:
-    from muster.scenarios.shifts.run import run_shift
-    from muster.simulation.campaign import run_of
-    from muster.simulation.consensus.run import GroupRun
+    from muster.selftest.consensus.run import GroupRun
+    from muster.selftest.shifts.run import run_shift
+    from muster.selftest.teams.campaign import run_of
 
     run: RunResult | GroupResult
     if runs.group in ON_SITES:
@@ -339,10 +339,10 @@ def _trace(runs: _Runs, seed: int) -> ExitCode:
 def _search(
     runs: _Runs, seeds: Iterable[int], jobs: int | None, shown: RunProgress, scheduler: str
 ) -> CampaignResult | GroupCampaignResult:
-    from muster.scenarios.shifts.cases import run_cases
-    from muster.scenarios.shifts.sweep import run_shifts
-    from muster.simulation.campaign import run_campaign
-    from muster.simulation.consensus.campaign import run_group_campaign
+    from muster.selftest.consensus.campaign import run_group_campaign
+    from muster.selftest.shifts.cases import run_cases
+    from muster.selftest.shifts.sweep import run_shifts
+    from muster.selftest.teams.campaign import run_campaign
 
     robots, seconds = runs.robots, runs.seconds
     jobs = jobs or len(os.sched_getaffinity(0))

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from muster.simulation.consensus.campaign import GroupCampaignResult
+    from muster.selftest.consensus.campaign import GroupCampaignResult
     from muster.simulation.result import CampaignResult
 
 TRACE_LINES = 60

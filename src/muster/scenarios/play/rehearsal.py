@@ -36,7 +36,11 @@ from muster.scenarios.checks.truth import PERIOD_S, Truth
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
 from muster.scenarios.play.rehearsal_fields import runnable_skills, scenario_skills, sensors_of
 from muster.scenarios.play.requests import RequestLine, RequestPlayer, cancelled_by
-from muster.scenarios.play.slow_heartbeats import POLL_SCALE, with_slow_heartbeats
+from muster.scenarios.play.slow_heartbeats import (
+    POLL_SCALE,
+    require_no_faults,
+    with_slow_heartbeats,
+)
 from muster.scenarios.virtual.link import VirtualLink
 from muster.scenarios.virtual.observer import VirtualObserver
 from muster.scenarios.virtual.stand_ins import watch_fallbacks, with_missing_skills_as_defects
@@ -399,6 +403,16 @@ class Rehearsal:
             executing=executing,
             answers=run.operators.answers,
         )
+
+
+def rehearse_stage(job: tuple[Stage, int], *, slow_heartbeats: bool = False) -> RehearsalResult:
+    """Play a scenario with a seed.
+
+    With `slow_heartbeats` it takes less time, and a scenario with faults is a ConfigurationError.
+    """
+    if slow_heartbeats:
+        require_no_faults(job[0], '`slow_heartbeats`')
+    return Rehearsal(*job, slows_heartbeats=slow_heartbeats).run()
 
 
 def _with_spare_parcels(stage: Stage, has_clients: bool) -> tuple[World, tuple[str, ...]]:

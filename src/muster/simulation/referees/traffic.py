@@ -1,15 +1,14 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Zones and tools of a run, and the referee that watches them: one robot at a time walks in a zone
-or uses a tool, the one that the ledger gives it to, and who gives a zone back has left it.
+"""The referee of zones and tools: one robot at a time walks in a zone or uses a tool, the one that
+the ledger gives it to, and who gives a zone back has left it.
 
 In a team of several squads a robot gives back in its squad's ledger, and the ledger at the top
 says who has what."""
 
 from __future__ import annotations
 
-import random
 from collections.abc import Mapping
 
 from muster.core.allocation.config import SkillProfile
@@ -17,23 +16,13 @@ from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.commands import Command, FreeResources, SetFloor
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import Reservation
-from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import RouteConditions
-from muster.core.site.zones import Narrows, Zones
-from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, TaskSpec
+from muster.core.types import GroupId, Pose2D, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.judge import Judge
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.referees.route_referee import RouteReferee
-
-MOST_ZONES = 3
-LAMP, TROLLEY = 'lamp', 'trolley'
-TOOLED = {
-    'inspect': SkillProfile(tools=(LAMP,)),
-    'carry': SkillProfile(tools=(LAMP, TROLLEY)),
-}
-"""What kinds of tasks take in runs with zones."""
 
 
 class TrafficReferee(Judge):
@@ -156,20 +145,3 @@ class TrafficReferee(Judge):
 
     def _fail(self, text: str) -> None:
         raise InvariantViolationError('zones', self._agenda.now, text)
-
-
-def draw_zones(rng: random.Random, roadmap: Roadmap, docks: tuple[str, ...]) -> Zones:
-    """Some lanes, or all around some places, have room for one robot."""
-    while True:
-        marked = {}
-        for number in range(rng.randint(1, MOST_ZONES)):
-            lanes = sorted(roadmap.lanes)
-            place = rng.choice(sorted(roadmap.places))
-            around = tuple(one for one in lanes if place in one)
-            marked[f'zone_{number}'] = Narrows(rng.choice((around, (rng.choice(lanes),))))
-        try:
-            zones = Zones(roadmap.places, roadmap.lanes, marked)
-        except ConfigurationError:
-            continue
-        if not any(zones.at(roadmap.places[dock]) for dock in docks):
-            return zones

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Wheeled vehicles in the deterministic simulation: a modelled vehicle and MQTT broker, their
-faults, their referee, and generated runs.
+faults, and their referee.
 
 `muster demo` and `muster up` start a broker of their own on loopback, and leave the team file's
 broker alone. Simulated vehicles speak the version and dialect of their entry, and have no wheel
