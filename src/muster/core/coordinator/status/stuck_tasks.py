@@ -168,7 +168,7 @@ class StuckTasks:
 
 def _is_over(line: Cause, robots: Robots) -> bool:
     """Whether a line blames the state of a robot that is now known to be able to move."""
-    is_of_state = line.facts is not None and line.facts.condition in _REPORTED
+    is_of_state = isinstance(line.facts, Facts) and line.facts.condition in _REPORTED
     return is_of_state and line.subject.name in robots.unhindered
 
 
