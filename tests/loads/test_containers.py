@@ -51,6 +51,9 @@ def test_the_robot_steps_up_to_a_box_beside_the_stop(tmp_path, at, stations):
 
 def test_the_hands_stay_closed_over_another_box_whatever_the_skill_does(tmp_path, monkeypatch):
     monkeypatch.setattr('muster.skills.carry_parcel.receives', lambda *_: True)
+    monkeypatch.setattr(
+        'muster.skills.carry_parcel.CarryParcel._side_of_container', lambda *_: None
+    )
     with shop(tmp_path, {'box_2': 'gauge', 'box_1': (X + 0.6, Y + 0.4)}) as team:
         task = team.client.submit_mission(FILL).wait(400)
         assert task.state is TaskState.FAILED and 'box_2' in task.detail

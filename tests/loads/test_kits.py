@@ -6,7 +6,7 @@
 import pytest
 from tests.virtual_plant import ROTATES, step
 
-from muster.core.types import TaskState
+from muster.core.types import TaskState, separation
 
 from .test_containers import FILL, GEAR, inside, shop
 
@@ -56,6 +56,16 @@ def test_an_order_that_has_set_out_for_a_part_leaves_it_in_the_kit(tmp_path):
         kit.cancel()
         done = other.wait(120)
         assert (done.state, done.failures) == (TaskState.DONE, 0)
+
+
+def test_a_robot_takes_a_box_up_from_where_it_has_filled_it(tmp_path):
+    with shop(tmp_path, {'box_1': 'gauge'}) as team:
+        team.client.submit_mission([*FILL, *ONWARD])
+        team.run_until(lambda: inside(team) == {'gear': 'box_1'}, 120)
+        filled_from, filled_at = team.pose('r1'), team.now
+        team.run_until(lambda: team.locate_load('box_1').carrier)
+        assert separation(team.pose('r1'), filled_from) < 0.15
+        assert team.now - filled_at < 2
 
 
 def test_a_kit_that_has_lost_a_part_is_not_taken_away(tmp_path):

@@ -15,6 +15,7 @@ parcel it has, and puts a wrong one back. One that cannot recognise parcels says
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 
 from muster.core.loads import LIES_AT_M, UNNAMED
@@ -24,8 +25,10 @@ from muster.execution.safeguards.lying_loads import CLEAR_M, receives, rivals_of
 from muster.execution.skill_parameters import Parameter
 from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.execution.values import replace
+from muster.runtime.files.floor import BODY_M
 from muster.runtime.files.world_file import World
 from muster.skills.approach import Approach
+from muster.skills.arrival import GOOD_M
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.handling.finding import (
     NEAR_M,
@@ -120,6 +123,8 @@ class CarryParcel:
         self._target = Pose2D(0.0, 0.0)
         self._navigator: Navigator | None = None
         self._before_box: Pose2D | None = None
+        self._beside_box: Pose2D | None = None
+        """Set once the robot sees the container that it is to fill."""
         self._placing: Placing | None = None
         """Set once the robot steps aside from a load at its destination."""
 
@@ -279,6 +284,9 @@ class CarryParcel:
         if self._must_fetch(body):
             lost_at = body.loads.get(self._parcel)
             return self._fetch_again(body, body.objects.get(self._parcel, lost_at))
+        if body.container and not (self._before_box or self._beside_box):
+            self._beside_box = self._side_of_container(body)
+            self._navigator = None if self._beside_box else self._navigator
         if self._navigator is None:
             self._navigator = Navigator(self._router, self._stand, must_arrive=True)
             self._way.set_out(LIFTED, BROUGHT, carries=True)
@@ -315,18 +323,32 @@ class CarryParcel:
     @property
     def _stand(self) -> Pose2D:
         """Where the robot stands to set the parcel down."""
-        return self._before_box or self._place
+        return self._before_box or self._beside_box or self._place
 
-    def _place_before_container(self, body: BodyView) -> Pose2D | None:
-        """Return where to stand instead, if the parcel would miss its container from here."""
+    def _container(self, body: BodyView) -> tuple[Pose2D, list[Pose2D]] | None:
+        """Return where the container is seen at the stop, and the loads that are not in it."""
         box, own = body.container, {self._parcel, *body.loads, *body.held}
         loads = {name: at for name, at in loads_in_sight(body).items() if name not in own}
         if box not in loads or not self._goal.has(loads[box]):
             return None
-        rivals = rivals_of(box, loads).values()
-        if receives(loads[box], rivals, hands_of(body)):
+        return loads[box], list(rivals_of(box, loads).values())
+
+    def _side_of_container(self, body: BodyView) -> Pose2D | None:
+        """Return the container's nearest side, from which the robot can also take it up. That is
+        the stop itself if the side lies beyond it, where a table may stand."""
+        if (seen := self._container(body)) is None:
             return None
-        return standing_place(self._router, body, loads[box], rivals)
+        side, stop = standing_place(self._router, body, *seen), self._place
+        beyond_m = (side.x - stop.x) * math.cos(stop.yaw) + (side.y - stop.y) * math.sin(stop.yaw)
+        is_open = self._router.floor_at(stop).is_clear(stop, side, BODY_M)
+        return side if is_open and beyond_m <= GOOD_M else stop
+
+    def _place_before_container(self, body: BodyView) -> Pose2D | None:
+        """Return where to stand instead, if the parcel would miss its container from here."""
+        seen = self._container(body)
+        if seen is None or receives(*seen, hands_of(body)):
+            return None
+        return standing_place(self._router, body, *seen)
 
     def _set_down(self, body: BodyView) -> SkillStep:
         if self._has_caught(body):

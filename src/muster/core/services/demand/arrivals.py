@@ -104,9 +104,14 @@ class Arrivals:
         return list(found)
 
     def standing_walks(self) -> set[tuple[str, str]]:
-        """Return the pairs of places between which recent tasks of standing orders have walked."""
+        """Return the pairs of places between which recent tasks of standing orders have walked,
+        or missions that fill a container, since those go to and fro."""
         recent = itertools.islice(reversed(self._ledger.tasks.values()), RECENT_TASKS)
-        specs = (task.spec for task in recent if self._is_standing(task.spec))
+        specs = (
+            task.spec
+            for task in recent
+            if self._is_standing(task.spec) or any(step.into for step in task.spec.steps)
+        )
         places = ([x.place for step in steps_of(spec) for x in step.stops] for spec in specs)
         return {pair for names in places for pair in itertools.pairwise(names)}
 
