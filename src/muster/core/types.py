@@ -1214,6 +1214,8 @@ class TaskHold(msgspec.Struct, frozen=True):
     """The station may be full of the load that this robot has just put down."""
     frees_robot: bool = False
     """Even a robot with a load gives the task back, because waiting would gain nothing."""
+    waits_at: Pose2D | msgspec.UnsetType = msgspec.UNSET
+    """Where a robot with a prefetched load is to wait for its machine."""
 
 
 class IdleOrder(_Sparse, frozen=True):

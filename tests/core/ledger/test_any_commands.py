@@ -73,6 +73,7 @@ from muster.core.ledger.commands import (
     OrderRound,
     PauseRobot,
     PinMembership,
+    PrefetchLoad,
     ReadyForTask,
     RecallTask,
     RecordLog,
@@ -268,6 +269,7 @@ class Dice:
             ChooseStations: lambda: ChooseStations(
                 *[(StationChoice(task, number(0, 3), 1, 0, DOCKS, True, number(0, 1)),)] * 2
             ),
+            PrefetchLoad: lambda: PrefetchLoad(task, DOCKS[0], DOCKS, Pose2D(1.0, 2.0)),
             EndClosure: lambda: EndClosure(ClosureEnd(DOCKS, at), at),
             SetBlockers: lambda: SetBlockers(
                 one(((), (Blocker(robot, 'lost', Pose2D(1.0, 2.0), (DOCKS,)),))), at

@@ -36,6 +36,7 @@ from muster.core.types import (
     LearningAction,
     Outcome,
     Pause,
+    Pose2D,
     Progress,
     ProtocolError,
     Request,
@@ -92,6 +93,17 @@ class ChooseStations(msgspec.Struct, frozen=True, tag='choose_stations'):
     choices: tuple[StationChoice, ...]
     offers: tuple[StationChoice, ...] = ()
     """For steps that are under way. Their robots are only told to ask again."""
+
+
+class PrefetchLoad(msgspec.Struct, frozen=True, tag='prefetch_load'):
+    """A mission is to fetch its load while its machine still runs for another task."""
+
+    task_id: TaskId
+    machine: str
+    sources: tuple[str, ...]
+    """The stations from which to take the load, the best first."""
+    waits_at: Pose2D
+    """Where its robot waits with the load."""
 
 
 class CancelTask(msgspec.Struct, frozen=True, tag='cancel'):
@@ -925,6 +937,7 @@ Command: TypeAlias = (
     | CancelTask
     | OrderRound
     | ChooseStations
+    | PrefetchLoad
     | AmendTask
     | TakeBackTask
     | SetLane

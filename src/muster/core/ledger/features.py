@@ -121,6 +121,8 @@ class Feature(enum.IntFlag):
     """The command `ChooseStations`, and `Progress.asked`."""
     FAILURES = enum.auto()
     """`Task.failure`."""
+    PREFETCH = enum.auto()
+    """The command `PrefetchLoad`, `JobRecord.waits_at` and `TaskHold.waits_at`."""
 
 
 _ALL = sum(Feature)

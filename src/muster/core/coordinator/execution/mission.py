@@ -115,7 +115,8 @@ class MissionRun:
                 return self._begin(step, known.action)
             return None
         hold = self._ledger.duty.holds.get(running.task_id)
-        if hold and hold.step == self._index and self._walk(self.clear.walk_out(step, now)):
+        is_held = hold is not None and hold.step == self._index
+        if hold and is_held and self._walk(self.clear.walk_aside(step, hold, now)):
             return None
         if step.kind in WAITS:
             self._waits_since = now if self._waits_since is None else self._waits_since

@@ -348,7 +348,9 @@ class Performer:
         self._note_hold_up(work_now)
         self._unloading.tick(self.state.report, work_now)
         if self._replica.ledger.duty.holds or self._stations.wait is not None:
-            self._stations.tick(self.state.running, self._step, self.waiting.body, work_now)
+            running, body, mission = self.state.running, self.waiting.body, self._errands.mission
+            is_walking = mission is not None and mission.clear.is_walking
+            self._stations.tick(running, self._step, body, work_now, is_walking)
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, work_now)

@@ -11,6 +11,8 @@ A mission with several machines may begin while the later ones are still in use.
 for those, and gets each before every task that began later. So it waits only for tasks that began
 before it, and there is still no cycle. It lifts no load before it has claimed the next machine.
 
+A mission that prefetches its load claims its source first; `prefetch` says why that is safe.
+
 - A load that a mission puts into a machine is kept for that mission's next pick there.
 - A mission that names a group several times stays with one station, until it repeats a pick or a
   drop.
@@ -109,6 +111,17 @@ class ClaimTable:
             later.add(name)
         turn = 1 + max((one[0].turn for one in self._turns.values()), default=0)
         return tuple(replace(x, turn=turn) if is_new and x.wanted in later else x for x in bound)
+
+    def bind_only(
+        self,
+        task: Task,
+        visits: Sequence[Visit],
+        wanted: Collection[str],
+        reserved: Collection[str] = (),
+    ) -> tuple[Visit, ...] | Wait:
+        """Like `bind`, for the visits to some stations or groups."""
+        others = {one.wanted for one in visits}.difference(wanted)
+        return self._bind(task, visits, None, reserved, others, ())
 
     def move(
         self, task_id: TaskId, visits: Sequence[Visit], position: int, name: str

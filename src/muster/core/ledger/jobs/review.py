@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from muster.core.ledger.features import Feature
 from muster.core.ledger.heirs import keep_job
-from muster.core.ledger.jobs import lines, reach, stock
+from muster.core.ledger.jobs import lines, prefetch, reach, stock
 from muster.core.ledger.jobs.choice import send_to_stations
 from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
 from muster.core.ledger.jobs.exclusion import (
@@ -271,6 +271,9 @@ class _Review:
 
     def _admit(self, task: Task) -> Wait | None:
         """Claim the stations of a task that no robot has, or return what it waits for."""
+        if self._state.job_records[task.id].waits_at and self._may_prefetch(task):
+            return None
+        task = self._state.tasks[task.id]
         job, has_begun = self._state.job_records[task.id], self._has_begun(task)
         if wait := wait_for_outcome(self._state, task) or self._wait_for_robot(task, job):
             return wait
@@ -315,6 +318,29 @@ class _Review:
             self._reserved.update(x for one in job.visits for x in members_of(one.wanted, configs))
         return bound
 
+    def _may_prefetch(self, task: Task) -> bool:
+        """Return whether a task without a robot may begin with only its source. If not, it goes on
+        as if it had never been allowed to."""
+        jobs = self._state.job_records
+        visits = jobs[task.id].visits
+        is_fresh = bool(visits and visits[0].station) and not (task.progress or task.cargo)
+        if is_fresh and not self._other_wait(task) and self._claim_rest(task) is not None:
+            visits = jobs[task.id].visits
+            if self._table.bind_only(task, visits, {visits[0].wanted}) == visits:
+                return True
+        jobs[task.id] = replace(jobs[task.id], waits_at=None)
+        return False
+
+    def _claim_rest(self, task: Task) -> Wait | None:
+        """Claim the machine of a prefetching task, or return what it waits for."""
+        state = self._state
+        bound = prefetch.bind_rest(state, self._table, task)
+        if isinstance(bound, Wait):
+            return bound
+        state.job_records[task.id] = replace(state.job_records[task.id], waits_at=None)
+        self._claim(task, bound)
+        return None
+
     def _wait_for_robot(self, task: Task, job: JobRecord) -> Wait | None:
         """Return the wait for a robot that holds the task's load, or is at its machine."""
         state = self._state
@@ -344,7 +370,17 @@ class _Review:
 
     def _guide(self, task: Task) -> Wait | None:
         """Decide the next step of a task that a robot has, and hold the robot if it must wait."""
-        progress = task.progress
+        progress, job = task.progress, self._state.job_records[task.id]
+        if job.waits_at and (wait := self._claim_rest(task)):
+            is_asking = progress and task.includes(progress.attempt) and not progress.is_cleared
+            steps = {one.step for one in prefetch.unclaimed(job.visits)}
+            if progress and is_asking and progress.step in steps:
+                is_needed = self._is_robot_needed()
+                self._holds[task.id] = TaskHold(
+                    progress.step, wait, frees_robot=is_needed, waits_at=job.waits_at
+                )
+                return wait
+        task = self._state.tasks[task.id]
         if progress is None or not task.includes(progress.attempt):
             return None if task.spec.steps else self._watch(task, 0)
         if progress.is_cleared:

@@ -7,11 +7,12 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from muster.core.ledger.commands import ChooseStations, ConfirmTask, ReviewStations
+from muster.core.ledger.commands import ChooseStations, ConfirmTask, PrefetchLoad, ReviewStations
 from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs import reports
 from muster.core.ledger.jobs.choice import choose_stations
+from muster.core.ledger.jobs.prefetch import prefetch_load
 from muster.core.ledger.jobs.table import JobTable
 from muster.core.ledger.section import KEPT, LOST, Backup, Field, Scope, Section, fields
 from muster.core.ledger.state import LedgerState
@@ -58,6 +59,7 @@ SECTION = Section(
         ConfirmTask: reports.confirm,
         ReviewStations: reports.review_stations,
         ChooseStations: choose_stations,
+        PrefetchLoad: prefetch_load,
     },
     renamed=None,
     time_stepped=_keep_waits,

@@ -19,7 +19,7 @@ from msgspec.structs import replace
 from muster.core.ledger.receipts import task_number
 from muster.core.queues import Urgency, rank
 from muster.core.stations import Visit
-from muster.core.types import TaskId
+from muster.core.types import Pose2D, TaskId
 from muster.core.waits import Wait
 
 FOR_START, FOR_TASKS, FOR_CHANGE = _PARKED = 'start', 'tasks', 'change'
@@ -59,6 +59,8 @@ class JobRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     ticket: Ticket | None = None
     has_own_wait: bool = False
     """It stands in a line, and waits for something else than the task at the front."""
+    waits_at: Pose2D | None = None
+    """It prefetches its load, and has yet to claim its machine. Its robot waits here."""
 
 
 class _Line:

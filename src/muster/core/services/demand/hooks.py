@@ -24,6 +24,7 @@ from muster.core.ledger.commands import SetIdleOrders
 from muster.core.missions import CHARGE
 from muster.core.services.demand.arrivals import Arrivals
 from muster.core.services.demand.ensemble import AHEAD, Floats
+from muster.core.services.demand.feeding import Feeding
 from muster.core.services.demand.layout import Layout
 from muster.core.services.demand.turns import charging_orders, working_share
 from muster.core.services.demand.types.history import MINUTE_S, Origin, view_of
@@ -61,6 +62,7 @@ class Readiness(Service):
         self._config, self._replica, self._ledger = config, replica, replica.ledger
         self._workers = context.workers
         self._arrivals = Arrivals(config, replica.ledger, next_occurrence)
+        self._feeding = Feeding(config, replica.ledger)
         self._looks_at = self._plans_at = -math.inf
         self._states: dict[RobotId, bool] = {}
         self.site_changed()
@@ -76,6 +78,9 @@ class Readiness(Service):
         if now.steady < self._looks_at or self._replica.is_under_way(_KEY):
             return
         self._looks_at, workers = now.steady + LOOK_S, list(self._workers(now))
+        walks = self._arrivals.standing_walks
+        if prefetch := self._feeding.due(workers, self._places, walks, now.node):
+            self._replica.propose('prefetch', prefetch)
         before, self._states = self._states, {one.name: one.is_busy for one in workers}
         if not workers or (before == self._states and now.steady < self._plans_at):
             return
@@ -133,6 +138,7 @@ class Readiness(Service):
             busy=busy,
             walks=walks,
             at_work=[one.at for one in workers if one.at and one.is_busy and walks],
+            tended=self._feeding.tended_floor(),
         )
         return orders | {name: IdleOrder(post=stop) for name, stop in posts.items()}
 
@@ -164,6 +170,7 @@ class Readiness(Service):
         return [
             *(Pose2D(x.line[-1].real, x.line[-1].imag, 0.0, x.level) for x in strips),
             *filter(None, homes),
+            *self._feeding.spots(),
         ]
 
 

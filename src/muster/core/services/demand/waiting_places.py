@@ -67,6 +67,7 @@ class WaitingPlaces:
         busy: Mapping[Origin, float],
         walks: Collection[tuple[str, str]] = (),
         at_work: Sequence[Pose2D] = (),
+        tended: Sequence[tuple[Pose2D, float]] = (),
     ) -> dict[RobotId, Stop]:
         """Where robots are to wait. The others stand well where they are.
 
@@ -79,6 +80,7 @@ class WaitingPlaces:
         busy : the chance that a robot which waits for an origin has been taken.
         walks : pairs of places between which robots walk all the time.
         at_work : where busy robots are. One that was sent there now would block their way out.
+        tended : the circles around machines that busy robots need.
         """
         roadmap, config = self._roadmap, self._config
         origins = self._busiest(orders)
@@ -127,6 +129,7 @@ class WaitingPlaces:
         flows, here = Flows(roadmap, walks), [one.pose for one in idle]
         crosses = flows.are_crossed(here, places[: len(free)])
         turns = (np.array([*map(separation, here, own)]) > AWAY_M) & bool(walks)
+        is_tended = np.array([any(separation(x, at) < m for at, m in tended) for x in places])
         coverage = Coverage(
             shares=shares / shares.sum(),
             to_origin=to_origin,
@@ -141,7 +144,7 @@ class WaitingPlaces:
                 ]
             ),
             busy=np.array([busy[one] for one in origins]),
-            hindrance=np.where(flows.pass_by(places, self._apart_m), HINDRANCE_M, 0.0),
+            hindrance=HINDRANCE_M * (flows.pass_by(places, self._apart_m) + 2.0 * is_tended),
             disturbance=DISTURBANCE_M * (1.0 * crosses + turns[:, None]),
         )
         posts |= {idle[n].name: free[place] for n, place in coverage.moves(moved).items()}
@@ -171,6 +174,13 @@ class WaitingPlaces:
             else:
                 posts[one.name] = post
         return posts
+
+    def is_fit_to_wait(self, at: Pose2D) -> bool:
+        """Return whether a robot may stand at a spot for long, and blocks no lane or station."""
+        places = self._roadmap.places
+        stations = (places[name] for name in self._config.stations if name in places)
+        is_clear = self._is_aside(at) and not any(_crowds(at, one) for one in stations)
+        return is_clear and not self._roadmap.forbids(at) and self._can_stay_at(at)
 
     def dock_detour_s(self, robot: Worker, orders: Mapping[Origin, float]) -> float:
         """[s] by which the walk to the next order is expected to be longer by way of a dock."""

@@ -5,7 +5,8 @@
 
 It leaves for its own command and for any other, unless its own step allows it to stay. While its
 own command runs, it comes up to the edge of the reach again. It returns before work that has no
-stop, because that belongs where the robot stood (invariant I20).
+stop, because that belongs where the robot stood (invariant I20). A robot with a prefetched
+load walks to the spot at which it is to wait for its machine.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from muster.core.coordinator.base.events import BodySensed
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.execution.standing.station_exit import StationExit
 from muster.core.stations import may_stay
-from muster.core.types import Outcome, Pose2D, Step, StepStatus, Stop, TaskSpec
+from muster.core.types import Outcome, Pose2D, Step, StepStatus, Stop, TaskHold, TaskSpec
 
 
 class StandingClear:
@@ -33,13 +34,17 @@ class StandingClear:
         self._left: Pose2D | None = None
         self._edge: Pose2D | None = None
         """Where it is to wait once it has walked out."""
+        self._has_walked_up = False
 
     @property
     def is_walking(self) -> bool:
         return self.leaving is not None or self.is_returning
 
-    def walk_out(self, step: Step, now: float) -> TaskSpec | None:
+    def walk_aside(self, step: Step, hold: TaskHold, now: float) -> TaskSpec | None:
         """Return the walk that is due while the ledger holds a step."""
+        return self._walk_out(step, now) or self._walk_up(hold)
+
+    def _walk_out(self, step: Step, now: float) -> TaskSpec | None:
         body = self._body()
         if may_stay(step):
             return None
@@ -50,6 +55,13 @@ class StandingClear:
         else:
             return None
         self._left = self._left or body.report.pose
+        return _labelled(self.leaving.spec)
+
+    def _walk_up(self, hold: TaskHold) -> TaskSpec | None:
+        """Return the walk with a prefetched load to the machine, unless that has been made."""
+        if not hold.waits_at or self._has_walked_up:
+            return None
+        self.leaving, self._has_walked_up = self._exit.walk_to(hold.waits_at), True
         return _labelled(self.leaving.spec)
 
     def walk_back(self, ahead: Sequence[Step]) -> TaskSpec | None:
@@ -67,7 +79,8 @@ class StandingClear:
         self._left = self._edge = None
 
     def ended(self, outcome: Outcome) -> None:
-        """Take the end of either walk."""
+        """Take the end of any of these walks."""
+        self._has_walked_up &= outcome is not Outcome.STOPPED
         if self.leaving is not None and outcome is not Outcome.STOPPED:
             self._exit.ended(self.leaving, outcome)
         elif self.is_returning and outcome is Outcome.SUCCEEDED:

@@ -59,14 +59,15 @@ class StationExit:
         station = next((at for at, metres in awaited if separation(at, here) < metres), None)
         if station is None:
             return None
-        basis = station, awaited, self._failed, config.roadmap.version, config.spots
+        queued = [x.waits_at for x in self._ledger.duty.holds.values() if x.waits_at]
+        basis = station, awaited, self._failed, queued, config.roadmap.version, config.spots
         if basis != self._chosen[0]:
             beyond = [(at, metres + RUN_OUT_M) for at, metres in awaited]
             spots = [x for x in self._spots(station, here) if _is_outside(x, awaited)]
             spots.sort(key=lambda at: not _is_outside(at, beyond))
             # Any other station may be the next to need its floor.
             others = self._reaches(config.stations, body)
-            tried = [(at, APART_M) for at in self._failed]
+            tried = [(at, APART_M) for at in (*self._failed, *queued)]
             tiers: tuple[list[Reach], ...] = ([*others, *tried], tried, [])
             found = (x for avoided in tiers for x in spots if _is_outside(x, avoided))
             self._chosen = basis, next((x for x in found if self._can_wait_at(x, here)), None)
@@ -116,19 +117,21 @@ class StationExit:
         self._walks += 1
         return walk(self._name, self._walks, goal, self._config.me, Errand.WAY_OUT)
 
-    def spot_at_edge(self, goal: Pose2D, body: BodySensed) -> Pose2D | None:
-        """Return where a robot that has walked out to a goal can wait nearer to the machine."""
+    def spot_at_edge(self, goal: Pose2D, body: BodySensed) -> Pose2D:
+        """Return where a robot that has walked out to a goal waits, facing the machine: at the
+        edge of the reach if there is room, and otherwise at that goal."""
         reaches = self._reaches(self._ledger.duty.occupied, body)
         station, metres = min(reaches, key=lambda one: separation(one[0], goal) - one[1])
         share, spots = (metres + EDGE_M + 0.01) / separation(station, goal), self._config.spots
         x, y = station.x + share * (goal.x - station.x), station.y + share * (goal.y - station.y)
         edge = Pose2D(x, y, math.atan2(station.y - y, station.x - x), goal.level)
+        turned = Pose2D(goal.x, goal.y, edge.yaw, goal.level)
         is_clear = _is_outside(edge, self._reaches(self._config.stations, body), EDGE_M)
         if not (spots and is_clear and share < 1.0 and self._can_wait_at(edge, goal)):
-            return None
+            return turned
         rows, off_lane_m = spots.around(station)
         near = off_lane_m[np.abs(rows @ (1, 1j) - complex(x, y)) < GRID_M]
-        return edge if len(near) and near.min() >= ON_LANE_M else None
+        return edge if len(near) and near.min() >= ON_LANE_M else turned
 
     def ended(self, walked: Running, outcome: Outcome) -> None:
         """Take the end of any walk. After one of its own has failed, the next has another goal."""

@@ -39,7 +39,14 @@ class StationWaits:
         self._config, self._ledger = config, ledger
         self._since = math.inf
 
-    def tick(self, running: Running | None, step: int, body: BodySensed, now: float) -> None:
+    def tick(
+        self,
+        running: Running | None,
+        step: int,
+        body: BodySensed,
+        now: float,
+        is_walking: bool = False,
+    ) -> None:
         """Update the fields at a work time. A robot keeps a load that has nowhere else to go."""
         hold = self._ledger.duty.holds.get(running.task_id) if running is not None else None
         if hold is None or hold.step != max(step - 1, 0) or self._is_own_load(hold, body):
@@ -49,7 +56,10 @@ class StationWaits:
         assert running is not None
         # The time in which robots leave a machine is no part of the wait for its cycle.
         has_started = self.wait and (self.wait.detail, hold.wait.detail) == (OCCUPIED, RUNNING)
-        self.wait, self._since = hold.wait, now if has_started else min(self._since, now)
+        # Nor is the walk with a prefetched load.
+        is_coming = is_walking and bool(hold.waits_at)
+        self.wait = hold.wait
+        self._since = now if has_started or is_coming else min(self._since, now)
         self.is_overdue = now - self._since > self._config.recovery.station.give_back_s
         current = steps_of(running.spec)[hold.step]
         is_loading = current.transfer in TRANSFERS and hold.wait.detail == RUNNING
