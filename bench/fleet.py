@@ -49,6 +49,7 @@ from muster.core.types import (
     TaskId,
     TaskSpec,
 )
+from muster.extensions.table import EXTENSIONS
 from muster.simulation.agenda import Agenda
 
 TEAM = 'fleet'
@@ -116,6 +117,7 @@ class Fleet:
                 membership=membership,
                 motion=MotionProfile(battery_j=1e9),
                 auction=AuctionConfig(schedule_capacity=capacity),
+                extensions=EXTENSIONS,
             )
             squad = number // SQUAD
             pose = poses[self._places[squad * 7 % len(self._places)]]

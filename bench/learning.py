@@ -32,13 +32,13 @@ from simulation.learning_team import SPEED, LearningTeam
 from simulation_errands import run_errands
 
 from muster.core.model_versions import ModelFile
-from muster.core.services.learning.averaging import average
-from muster.core.services.learning.learner import Learner
-from muster.core.services.learning.regression import fit
 from muster.core.services.learning.types.model import Parameter, TeamModel, Update, key, values_of
 from muster.core.services.learning.types.own_models import Fit, fed_avg
 from muster.core.services.learning.types.records import Job, Record
 from muster.core.types import TaskState, separation
+from muster.extensions.learning.rules.averaging import average
+from muster.extensions.learning.rules.learner import Learner
+from muster.extensions.learning.rules.regression import fit
 
 KINDS = ('g1', 't1') * 3
 """As `run_errands` makes them."""

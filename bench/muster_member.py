@@ -38,6 +38,7 @@ from muster.core.coordinator.base.wire import decode_message, encode_message
 from muster.core.raft import Entry, Message, NotLeaderError, RaftConfig, RaftNode
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import RobotProfile
+from muster.extensions.table import EXTENSIONS
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
@@ -72,6 +73,7 @@ class Member:
             skills={},
             roadmap=Roadmap({}, ()),
             raft=raft_config,
+            extensions=EXTENSIONS,
         )
         log = WriteAheadLog(folder / me, f'bench/{me}')
         records: Any = decode_records(log.read())

@@ -19,9 +19,9 @@ import numpy as np
 import onnx
 
 from muster.core.model_versions import Gates, Phase
-from muster.core.services.rollout.comparison import Comparison
-from muster.core.services.rollout.gates import Call, Trial
-from muster.core.services.rollout.measures import Array
+from muster.extensions.rollout.rules.comparison import Comparison
+from muster.extensions.rollout.rules.gates import Call, Trial
+from muster.extensions.rollout.rules.measures import Array
 from muster.models.building.quantise import Quantiser
 from muster.models.measures import ladder_measures
 from muster.models.serving.ladder_file import LadderFile

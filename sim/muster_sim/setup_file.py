@@ -12,6 +12,8 @@ from pathlib import Path
 from muster.core.floor.people import PeopleConfig
 from muster.core.loads import capacity_of
 from muster.core.types import ConfigurationError, separation
+from muster.extensions.vehicles.simulation.fleet import identity_of, traits_of
+from muster.extensions.vehicles.vda5050.layout import Layout
 from muster.models.serving.ladder_file import LadderFile, camera_ladders
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.gait_file import GaitFile, read_gait
@@ -26,9 +28,7 @@ from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team, rea
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import file_error, read_yaml
 from muster.runtime.paths import path_beside
-from muster.simulation.vehicles.fleet import identity_of, traits_of
 from muster.sites.model_checks import model_mistakes
-from muster.vda5050.layout import Layout
 from muster_sim.bodies.robot_model import model_of
 from muster_sim.scene.cutouts import read_cutout
 from muster_sim.simulation_setup import RobotStart, Setup, VehicleStart

@@ -11,6 +11,8 @@ from typing import Literal
 
 from muster.core.floor.people import PeopleConfig
 from muster.core.types import ConfigurationError
+from muster.extensions.vehicles.simulation.vehicle import VehicleTraits
+from muster.extensions.vehicles.simulation.wire import Identity
 from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.robots.battery_traits import (
     BatteryTraits,
@@ -19,8 +21,6 @@ from muster.runtime.files.robots.handling import Handling
 from muster.runtime.files.team_file import SimulatedCamera
 from muster.runtime.files.world_file import World
 from muster.runtime.simulators import PYBULLET
-from muster.simulation.vehicles.vehicle import VehicleTraits
-from muster.simulation.vehicles.wire import Identity
 from muster_sim.bodies.battery import PowerModel
 from muster_sim.bodies.robot_model import model_of
 from muster_sim.scene.levels import LevelLayout

@@ -26,11 +26,11 @@ from muster.client import (
     wire,
 )
 from muster.core.model_versions import Phase, RolloutPlan, Stage
-from muster.core.services.rollout.agent import LadderStatus
-from muster.core.services.rollout.status import Models
 from muster.core.services.rollout.types.plans import version_of
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import ConfigurationError, StartRollout, Stop, Submit, TaskSpec
+from muster.extensions.rollout.rules.agent import LadderStatus
+from muster.extensions.rollout.rules.status import Models
 from muster.runtime.access.operators import Right
 
 from .api_server import Server

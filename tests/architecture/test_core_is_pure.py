@@ -16,7 +16,12 @@ import muster.core
 
 ROOT = Path(__file__).parents[2]
 CORE = Path(muster.core.__file__).parent
-MODULES = sorted([*CORE.rglob('*.py'), *(CORE.parent / 'models/selection').rglob('*.py')])
+PURE = (
+    'core/**/*.py',
+    'models/selection/*.py',
+    *(f'extensions/{x}/rules/*.py' for x in ('demand', 'learning', 'rollout', 'vehicles')),
+)
+MODULES = sorted(path for pattern in PURE for path in CORE.parent.glob(pattern))
 
 ALLOWED = {
     '__future__',
@@ -151,7 +156,7 @@ def test_the_core_can_be_imported_without_the_rest() -> None:
 
 
 def package_of(parts) -> str:
-    """A service's stored types lie below the ledger. The rest of it is a layer of the coordinator,
+    """A service's stored types lie below the ledger. Its interface is a layer of the coordinator,
     whose order import-linter checks."""
     if parts[0] != 'services':
         return parts[0]

@@ -12,8 +12,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from muster.core.services.learning.status import of_team
 from muster.core.types import ConfigurationError
+from muster.extensions.learning.rules.status import of_team
 from muster.scenarios.campaigns import running
 from muster.scenarios.campaigns.campaign_file import read_campaign
 from muster.scenarios.campaigns.running import OK, Job, run_job

@@ -28,11 +28,11 @@ from tests.waiting import wait_until
 
 from muster.cli.main import cli
 from muster.client.ros.live_runs import LiveRuns
-from muster.rmf_adapter import interfaces, server_link, service, topics
-from muster.rmf_adapter.adapter import FleetAdapter, Terms
-from muster.rmf_adapter.server_link import ServerLink
-from muster.rmf_adapter.service import relay
-from muster.rmf_adapter.topics import QUALITY, RmfTopics
+from muster.extensions.open_rmf.adapter import interfaces, server_link, service, topics
+from muster.extensions.open_rmf.adapter.adapter import FleetAdapter, Terms
+from muster.extensions.open_rmf.adapter.server_link import ServerLink
+from muster.extensions.open_rmf.adapter.service import relay
+from muster.extensions.open_rmf.adapter.topics import QUALITY, RmfTopics
 from muster.testing import VirtualTeam
 
 PATIENCE_S = 60.0

@@ -12,7 +12,7 @@ from types import ModuleType
 
 import pytest
 
-from muster.core.services import table
+from muster.extensions import table
 from muster.testing import VirtualTeam
 
 WORLD = {
@@ -37,12 +37,15 @@ def team_file(folder, **fields):
 
 def test_the_example_of_the_contributors_guide_runs(tmp_path, monkeypatch):
     guide = (Path(__file__).parents[2] / 'CONTRIBUTING.md').read_text()
-    hooks, loader, row = re.findall(r'```py\n(.*?)```', guide.split('### Add a service')[1], re.S)
-    module, names = ModuleType('muster.core.services.odometer.hooks'), dict(vars(table))
+    hooks, loader, row = re.findall(
+        r'```py\n(.*?)```', guide.split('### Add an extension')[1], re.S
+    )
+    module, names = ModuleType('muster.extensions.odometer.rules.hooks'), dict(vars(table))
     exec(hooks, vars(module))
     exec(loader, names)
     monkeypatch.setitem(sys.modules, module.__name__, module)
-    monkeypatch.setattr(table, 'TABLE', table.TABLE | eval(f'{{{row}}}', names))
+    ((name, build),) = eval(f'{{{row}}}', names).items()
+    monkeypatch.setitem(table.EXTENSIONS, name, build)
     with VirtualTeam(team_file(tmp_path), seed=0) as team:
         task = team.client.submit('go_to', ['b'])
         team.client.wait(task.id)
@@ -69,8 +72,8 @@ def test_a_team_builds_what_its_file_asks_for(tmp_path, fields, on_member, on_le
 
 
 @pytest.mark.slow
-def test_the_kernel_loads_only_the_stored_types_of_services():
-    program = 'import sys, muster.core.hierarchy.host; print(*sys.modules)'
+def test_the_kernel_loads_no_extension_and_the_table_loads_none_before_it_is_needed():
+    modules = 'sys, muster.core.hierarchy.host, muster.extensions.table'
+    program = f'import {modules}; print(*sys.modules)'
     loaded = subprocess.check_output([sys.executable, '-c', program], text=True).split()
-    parts = [name.split('.') for name in loaded if name.startswith('muster.core.services.')]
-    assert {one[4] for one in parts if len(one) > 4} == {'types'}
+    assert [x for x in loaded if x.startswith('muster.extensions.')] == ['muster.extensions.table']

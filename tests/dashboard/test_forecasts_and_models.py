@@ -5,9 +5,9 @@
 
 from muster.client.freshness import CURRENT_S
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
-from muster.core.services.rollout.status import RobotModels
 from muster.core.services.rollout.types.orders import LadderStatus
 from muster.dashboard.web.document import TeamDocument
+from muster.extensions.rollout.rules.status import RobotModels
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 

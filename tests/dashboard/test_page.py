@@ -18,10 +18,7 @@ import pytest
 from muster.core.coordinator.status.loads import LoadEntry, LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.model_versions import Stage
-from muster.core.services.learning.status import Comparison, Learning
 from muster.core.services.learning.types.model import ErrorSample
-from muster.core.services.rollout.agent import LadderStatus
-from muster.core.services.rollout.status import RobotModels, RolloutSummary
 from muster.core.types import (
     MISSION,
     Cancel,
@@ -48,6 +45,9 @@ from muster.core.types import (
 )
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
+from muster.extensions.learning.rules.status import Comparison, Learning
+from muster.extensions.rollout.rules.agent import LadderStatus
+from muster.extensions.rollout.rules.status import RobotModels, RolloutSummary
 from muster.runtime.access.operators import OperatorsFile, Right
 from muster.runtime.brake import STOPPED
 from muster.runtime.files.share import find_config

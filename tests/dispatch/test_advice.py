@@ -9,9 +9,9 @@ import pytest
 from tests.dispatch.plant import plant
 
 from muster.core.coordinator.planning.workers import Worker
-from muster.core.services.demand.turns import charging_orders
-from muster.core.services.demand.waiting_places import WaitingPlaces
 from muster.core.types import IdleOrder
+from muster.extensions.demand.rules.turns import charging_orders
+from muster.extensions.demand.rules.waiting_places import WaitingPlaces
 
 
 @pytest.fixture(scope='module')

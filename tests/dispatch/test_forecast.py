@@ -9,10 +9,10 @@ import msgspec
 import numpy as np
 import pytest
 
-from muster.core.services.demand.forecast import predict
-from muster.core.services.demand.layout import Layout
 from muster.core.services.demand.types.history import History, Minute
 from muster.core.types import Pose2D
+from muster.extensions.demand.rules.forecast import predict
+from muster.extensions.demand.rules.layout import Layout
 
 A, B = 'go_to@a', 'go_to@b'
 SHELVES = {f's{n}': Pose2D(3.0 * n, 0.0) for n in range(30)}

@@ -10,7 +10,7 @@ import yaml
 
 from muster.client import AsyncClient
 from muster.core.types import MusterError
-from muster.equipment.link import StationLink
+from muster.extensions.equipment.link import StationLink
 from muster.testing import VirtualTeam
 
 VALID_S, TIMEOUT_S = 6.0, 20.0

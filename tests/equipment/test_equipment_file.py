@@ -10,8 +10,8 @@ from click.testing import CliRunner
 from tests.equipment.cell import write_team
 
 from muster.cli.main import cli
-from muster.equipment.device import UnreachableError
-from muster.equipment.plant import Plant
+from muster.extensions.equipment.device import UnreachableError
+from muster.extensions.equipment.plant import Plant
 from muster.runtime.equipment_file import CommandEntry, ServerEntry, read_equipment
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.yaml_file import read_yaml

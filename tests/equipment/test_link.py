@@ -8,7 +8,7 @@ from tests.equipment.cell import TIMEOUT_S, VALID_S, Cell
 
 from muster.client.errors import OutcomeUnknownError
 from muster.core.types import TaskState
-from muster.equipment.device import Reading, UnreachableError, Verdict
+from muster.extensions.equipment.device import Reading, UnreachableError, Verdict
 
 
 class Machine:

@@ -14,7 +14,7 @@ from tests.equipment.press import Press
 from muster.cli.main import cli
 from muster.core.stations import StationCommand
 from muster.core.types import TaskState
-from muster.equipment.plant import Plant
+from muster.extensions.equipment.plant import Plant
 from muster.runtime.equipment_file import ServerEntry, read_equipment
 
 pytestmark = pytest.mark.slow
@@ -64,7 +64,7 @@ def write_files(folder, entry):
 
 @pytest.fixture
 def cell(press, tmp_path, monkeypatch):
-    monkeypatch.setattr('muster.equipment.opc_ua_session.RETRY_S', 0.0)
+    monkeypatch.setattr('muster.extensions.equipment.opc_ua_session.RETRY_S', 0.0)
     path = write_files(tmp_path, press.entry).with_name('equipment.yaml')
     with Cell(tmp_path) as one:
         plant = one.open(Plant(read_equipment(path), path, team='cell', environment={}))
@@ -220,7 +220,7 @@ def test_read_tries_the_login_and_the_mapping(press, tmp_path, change, state, wo
 
 
 def test_a_login_may_take_longer_than_an_answer(press, tmp_path, monkeypatch):
-    from muster.equipment import opc_ua_session
+    from muster.extensions.equipment import opc_ua_session
 
     monkeypatch.setattr(opc_ua_session, 'ANSWER_S', 1.0)
     press.set(login_ms=1300)

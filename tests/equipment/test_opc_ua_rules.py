@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 from asyncua import Server, ua
 
-from muster.equipment.device import UnreachableError
-from muster.equipment.opc_ua_session import Session
-from muster.equipment.opc_ua_values import shows, status_name, variant
+from muster.extensions.equipment.device import UnreachableError
+from muster.extensions.equipment.opc_ua_session import Session
+from muster.extensions.equipment.opc_ua_values import shows, status_name, variant
 from muster.runtime.equipment_file import ServerEntry
 
 NAMES = ('Number', 'Integer', 'UInteger', 'BaseDataType')

@@ -9,7 +9,7 @@ import pytest
 from tests.equipment.cell import Cell
 
 from muster.core.types import TaskState
-from muster.equipment.workcells import Workcell
+from muster.extensions.equipment.workcells import Workcell
 from muster.runtime.equipment_file import MappingEntry
 
 IDLE, BUSY, OFFLINE = ACKNOWLEDGED, SUCCESS, FAILED = range(3)

@@ -11,10 +11,10 @@ from tests.simulation.vehicles.yard import Yard
 from tests.vda5050.peer import header, node, position, state
 
 from muster.core.types import ClearFloor, Pose2D, separation
+from muster.extensions.vehicles.simulation.faults import RESTART, VehicleTrouble
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
+from muster.extensions.vehicles.vda5050.codec import Publication
 from muster.simulation.faults import Crash
-from muster.simulation.vehicles.faults import RESTART, VehicleTrouble
-from muster.simulation.vehicles.fleet import VehicleSetup
-from muster.vda5050.codec import Publication
 
 ROBOT, GOAL, RADIUS_M = 'robot_1', Pose2D(0, 0), 1.2
 

@@ -43,7 +43,7 @@ IMPORT_ALL = """
 import importlib, pkgutil, muster
 ABSENT = {  # The wheels have no `launch`, and the other two come with extras.
     'launch': 'muster.ros.base.launching',
-    'asyncua': 'muster.equipment.opc_ua',
+    'asyncua': 'muster.extensions.equipment.opc_ua',
     'zmq': 'muster.models.serving.remote.gr00t',
 }
 for module in pkgutil.walk_packages(muster.__path__, 'muster.'):

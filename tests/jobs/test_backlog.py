@@ -15,8 +15,8 @@ from muster.core.ledger.jobs.claims import NOT_THERE, ClaimTable
 from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.queues import MOST_OVERTAKEN
 from muster.core.types import ReportStation, TaskSpec
-from muster.equipment.device import Reading
-from muster.equipment.life import LifeWatch
+from muster.extensions.equipment.device import Reading
+from muster.extensions.equipment.life import LifeWatch
 
 REPORTED = {'is_reported': True}
 

@@ -15,7 +15,7 @@ from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.requests.intake import flaw_in_form, reason_to_refuse
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Response, Submit, TaskSpec
-from muster.open_rmf.desk import ApiDesk
+from muster.extensions.open_rmf.rules.desk import ApiDesk
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 
 from muster.core.types import Response, Submit, asked_by
-from muster.open_rmf.desk import ApiDesk
+from muster.extensions.open_rmf.rules.desk import ApiDesk
 
 from .tools import FLEET, dispatch
 

@@ -14,8 +14,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from muster.core.types import Cancel, Interrupt, Stop, Submit, TaskSpec
-from muster.open_rmf.errors import Fault, RequestError
-from muster.open_rmf.requests import TOKEN, TYPES, request_of
+from muster.extensions.open_rmf.rules.errors import Fault, RequestError
+from muster.extensions.open_rmf.rules.requests import TOKEN, TYPES, request_of
 
 from .tools import FLEET, NOW, compose, direct, dispatch
 

@@ -25,9 +25,9 @@ import pytest
 import referencing
 
 from muster.core.types import Pose2D, Response, Severity, TaskState
-from muster.open_rmf.desk import ApiDesk
-from muster.open_rmf.requests import TOKEN
-from muster.open_rmf.states import fleet_state, task_log, task_state
+from muster.extensions.open_rmf.rules.desk import ApiDesk
+from muster.extensions.open_rmf.rules.requests import TOKEN
+from muster.extensions.open_rmf.rules.states import fleet_state, task_log, task_state
 
 from .published import FORMS
 from .test_states import asked_by_rmf, mission_of_three, team_of_four

@@ -12,8 +12,8 @@ import pytest
 from muster.core.coordinator.base.views import RobotSummary, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import MISSION, Progress, Severity, Step, Stop, Submit, TaskSpec, TaskState
-from muster.open_rmf.requests import TOKEN, request_of
-from muster.open_rmf.states import fleet_state, task_log, task_state
+from muster.extensions.open_rmf.rules.requests import TOKEN, request_of
+from muster.extensions.open_rmf.rules.states import fleet_state, task_log, task_state
 
 from .tools import FLEET, NOW, dispatch
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from muster.open_rmf.requests import Fleet
+from muster.extensions.open_rmf.rules.requests import Fleet
 
 NOW = 1_800_000_000.0
 FLEET = Fleet(

@@ -21,7 +21,9 @@ from tests.runtime.rollout.test_trainer import install_learner
 from wire import RobotProcesses, Wire
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow, pytest.mark.timeout(300)]
-SHORT_ROUNDS = f'import muster.core.services.learning.rounds as r; r.ROUND_S = 3.0; {LOAD_KERNELS}'
+SHORT_ROUNDS = (
+    f'import muster.extensions.learning.rules.rounds as r; r.ROUND_S = 3.0; {LOAD_KERNELS}'
+)
 STATED, WIDTH = 3.0, 50_000
 CLIENT = f"""
 import os

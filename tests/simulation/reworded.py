@@ -16,7 +16,10 @@ import sys
 from importlib.machinery import SourceFileLoader
 from pathlib import Path
 
-PACKAGES = tuple(f'muster.{x}' for x in ('core', 'execution', 'skills', 'client', 'dashboard'))
+RULES = (f'extensions.{x}.rules' for x in ('demand', 'learning', 'rollout', 'vehicles'))
+PACKAGES = tuple(
+    f'muster.{x}' for x in ('core', 'execution', 'skills', 'client', 'dashboard', *RULES)
+)
 WRITES_CODE = 'muster.execution.quick_init'
 SENTENCE = re.compile(r'[a-z]{2} | [a-z]{2}')
 LOOK_S = 1.0

@@ -15,7 +15,6 @@ from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.wire import encode_message
 from muster.core.hierarchy.base.plan import MOST_SEATS
 from muster.core.hierarchy.base.summary import guess
-from muster.core.services.learning.rounds import ROUND_S
 from muster.core.services.learning.types.model import Parameter, Update
 from muster.core.types import (
     MISSION,
@@ -28,6 +27,7 @@ from muster.core.types import (
     TaskState,
     separation,
 )
+from muster.extensions.learning.rules.rounds import ROUND_S
 from simulation.learning_team import SPEED, LearningTeam
 
 TRUE = pytest.approx(SPEED, rel=0.2)

@@ -20,6 +20,7 @@ from muster.core.coordinator.base.effects import Persist, StartTask, StopTask
 from muster.core.coordinator.base.events import Event, SkillEnded
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, TaskSpec
+from muster.extensions.vehicles.simulation.faults import VehicleFault
 from muster.selftest.shrink import shrink_schedule
 from muster.selftest.teams.body import STOP_S, Body
 from muster.selftest.teams.schedule import draw_schedule
@@ -42,7 +43,6 @@ from muster.simulation.faults import (
 from muster.simulation.network import Network
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
-from muster.simulation.vehicles.faults import VehicleFault
 
 # Time
 

@@ -23,11 +23,11 @@ from muster.core.floor.walker import Walker
 from muster.core.operations.table import OPERATIONS
 from muster.core.progress.monitor import ProgressMonitor
 from muster.core.queues import Urgency
-from muster.core.services.vehicles.service import VehicleService
 from muster.core.types import Outcome, Pose2D
 from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import SkillStep
 from muster.execution.values import Hindered
+from muster.extensions.vehicles.rules.service import VehicleService
 from muster.scenarios.checks import finding
 from muster.scenarios.checks.causes import Causes
 from muster.scenarios.checks.track import Track

@@ -11,8 +11,8 @@ from typing import Any
 
 from muster.core.services.vehicles.types.messages import Action, OrderNode, VehicleOrder
 from muster.core.types import Pose2D
+from muster.extensions.vehicles.vda5050.codec import Codec, Publication
 from muster.runtime.files.team_file import read_team
-from muster.vda5050.codec import Codec, Publication
 
 from .files import CART, WORLD, write_team
 

@@ -11,13 +11,13 @@ import pytest
 from muster.core.services.vehicles.types.messages import InstantAction
 from muster.core.types import ConfigurationError, Pose2D, separation
 from muster.doctor.broker import findings_of
+from muster.extensions.vehicles.simulation.habits import MAKES, NEED_THEIR_DIALECT, Habits
+from muster.extensions.vehicles.simulation.vehicle import ModelledVehicle, VehicleTraits
+from muster.extensions.vehicles.simulation.wire import Identity, Wire
+from muster.extensions.vehicles.vda5050.codec import Publication
+from muster.extensions.vehicles.vda5050.trial import Trial, TrialError
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.vehicles.dialect import PRESETS
-from muster.simulation.vehicles.habits import MAKES, NEED_THEIR_DIALECT, Habits
-from muster.simulation.vehicles.vehicle import ModelledVehicle, VehicleTraits
-from muster.simulation.vehicles.wire import Identity, Wire
-from muster.vda5050.codec import Publication
-from muster.vda5050.trial import Trial, TrialError
 
 from .files import CART, write_team
 from .peer import ORDER, codec_for, hear, sent, state

@@ -25,9 +25,9 @@ from muster.core.services.vehicles.types.messages import (
     VehicleState,
 )
 from muster.core.types import Pose2D
+from muster.extensions.vehicles.vda5050.codec import MOST_BYTES, QUIET_S
 from muster.sites import load_site
 from muster.sites.writing import world_text
-from muster.vda5050.codec import MOST_BYTES, QUIET_S
 
 from .files import LIF
 from .peer import codec_for, header, hear, node, position, state, state_of_3

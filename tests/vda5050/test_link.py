@@ -19,14 +19,14 @@ from click.testing import CliRunner
 from tests.waiting import wait_until
 
 from muster.cli.commands.doctor import doctor
-from muster.core.services.vehicles.sender import IN_FLIGHT_S
 from muster.core.types import ConfigurationError
+from muster.extensions.vehicles.rules.sender import IN_FLIGHT_S
+from muster.extensions.vehicles.vda5050 import link as links
+from muster.extensions.vehicles.vda5050.access import read_access
+from muster.extensions.vehicles.vda5050.codec import MOST_BYTES, Publication
+from muster.extensions.vehicles.vda5050.link import DEPTH, BrokerLink, require_paho
 from muster.runtime.files.vehicles.broker import PASSWORD_VARIABLE, BrokerEntry
 from muster.sites.checking import check_file
-from muster.vda5050 import link as links
-from muster.vda5050.access import read_access
-from muster.vda5050.codec import MOST_BYTES, Publication
-from muster.vda5050.link import DEPTH, BrokerLink, require_paho
 
 from .files import CART, WORLD, write_team
 from .peer import state

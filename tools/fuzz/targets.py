@@ -52,10 +52,11 @@ from muster.dashboard.recording.folder import said_in
 from muster.dashboard.recording.mcap_file import McapFile, Said
 from muster.dashboard.web.answers import RefusalError, understood
 from muster.dashboard.web.desk import SignIn
+from muster.extensions.open_rmf.rules.errors import RequestError
+from muster.extensions.open_rmf.rules.requests import Fleet, request_of
+from muster.extensions.vehicles.vda5050.codec import Codec, Publication
 from muster.invariants.record import Record, encode_line, read_history
 from muster.models.serving.ladder_file import read_ladder
-from muster.open_rmf.errors import RequestError
-from muster.open_rmf.requests import Fleet, request_of
 from muster.ros.base.diagnostics import closed_lanes_in, keys_in, resources_in, squad_view_of
 from muster.runtime.access.key_file import read_keys
 from muster.runtime.access.operators import Operator, OperatorsFile
@@ -81,7 +82,6 @@ from muster.selftest.shifts.generator import draw_shift
 from muster.selftest.shifts.shift_file import read_shift, shift_text
 from muster.sites import load_site
 from muster.sites.checking import check_file
-from muster.vda5050.codec import Codec, Publication
 
 from .examples import examples
 from .mangling import JSON, MSGPACK, YAML, Form

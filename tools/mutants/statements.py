@@ -18,6 +18,7 @@ AREAS = (
     'core/queues.py',
     'core/services/vehicles/',
     'execution/',
+    'extensions/vehicles/rules/',
     'runtime/backup/',
 )
 CHOSEN = 'MUTANT_AREAS'

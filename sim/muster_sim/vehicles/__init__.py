@@ -3,6 +3,6 @@
 
 """Wheeled vehicles: their bodies in PyBullet, and their side of VDA 5050 over MQTT.
 
-What a vehicle does with an order is decided by `muster.simulation.vehicles.vehicle`.
+What a vehicle does with an order is decided by `muster.extensions.vehicles.simulation.vehicle`.
 Only `port` may import `process`; nothing here imports the world or `ros`.
 """

@@ -17,8 +17,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
+from muster.extensions.vehicles.simulation.wire import HEIGHT_M
 from muster.simulation.bodies.parcels import is_reached_over
-from muster.simulation.vehicles.wire import HEIGHT_M
 from muster_sim import rotations
 from muster_sim.colors import VEHICLE_COLOR
 from muster_sim.physics.engine import ORIGIN, Engine, Part, Role, Solid

@@ -14,10 +14,10 @@ from paho.mqtt.enums import CallbackAPIVersion
 
 from muster.core.services.vehicles.types.messages import VehicleNews
 from muster.core.types import Pose2D
+from muster.extensions.vehicles.simulation.vehicle import TOUCHED, ModelledVehicle
+from muster.extensions.vehicles.simulation.wire import Wire
+from muster.extensions.vehicles.vda5050.link import close_sockets
 from muster.runtime.processes.mosquitto import LOOPBACK
-from muster.simulation.vehicles.vehicle import TOUCHED, ModelledVehicle
-from muster.simulation.vehicles.wire import Wire
-from muster.vda5050.link import close_sockets
 from muster_sim.process.physics_messages import Drive
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot

@@ -42,9 +42,9 @@ from muster.core.ledger.receipts import task_number
 from muster.core.operations.row import Http, Operation
 from muster.core.operations.table import OPERATIONS
 from muster.core.remedies import Remedy
-from muster.core.services.rollout.status import Models
 from muster.core.shift.account import ShiftAccount
 from muster.core.types import Request, Response
+from muster.extensions.rollout.rules.status import Models
 from muster.runtime.access.operators import Right
 from muster.runtime.site_listing import SiteMap
 from muster.runtime.storage.archive import TaskFilter

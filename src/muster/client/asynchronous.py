@@ -82,8 +82,8 @@ if TYPE_CHECKING:
     from muster.client.incidents import Incident
     from muster.client.typed_fields import Options
     from muster.core.coordinator.status.explanation import Explanation
-    from muster.core.services.rollout.status import Models
     from muster.core.shift.account import ShiftAccount
+    from muster.extensions.rollout.rules.status import Models
 
     class Changes(Options, total=False):
         """The fields that `amend` can replace, and its condition."""

@@ -56,8 +56,8 @@ from muster.runtime.storage.task_filter import MOST_ROWS, TaskFilter
 if TYPE_CHECKING:
     from muster.client.incidents import Incident
     from muster.core.coordinator.status.explanation import Explanation
-    from muster.core.services.rollout.status import Models
     from muster.core.shift.account import ShiftAccount
+    from muster.extensions.rollout.rules.status import Models
 
 BATCH = 128
 """Requests in one call. Fewer: more round trips. More: answers are reported later."""
@@ -219,7 +219,7 @@ class HttpTransport:
         return [*map(wire.job_of_record, (await self._read('/jobs', wire.Jobs)).jobs)]
 
     async def models(self) -> Models:
-        from muster.core.services.rollout.status import Models
+        from muster.extensions.rollout.rules.status import Models
 
         return await self._read('/models', Models)
 

@@ -27,7 +27,6 @@ from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, Expected
 from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.remedies import Remedy
-from muster.core.services.rollout.status import Models, RobotModels, merged
 from muster.core.types import (
     STOPPED,
     ClosureEnd,
@@ -38,6 +37,7 @@ from muster.core.types import (
     ScheduleStatus,
     TaskId,
 )
+from muster.extensions.rollout.rules.status import Models, RobotModels, merged
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 
 Position: TypeAlias = tuple[int, int]

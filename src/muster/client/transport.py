@@ -40,8 +40,8 @@ from muster.runtime.storage.task_filter import TaskFilter
 
 if TYPE_CHECKING:
     from muster.core.coordinator.status.explanation import Explanation
-    from muster.core.services.rollout.status import Models
     from muster.core.shift.account import ShiftAccount
+    from muster.extensions.rollout.rules.status import Models
 
 TOKEN_VARIABLE = 'MUSTER_TOKEN'
 ANSWER_S = 15.0

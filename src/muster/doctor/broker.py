@@ -15,13 +15,13 @@ from muster.core.services.vehicles.types.events import VehicleHeard
 from muster.core.services.vehicles.types.messages import Connection, VehicleState
 from muster.core.types import ConfigurationError, RobotId
 from muster.doctor.findings import Finding
+from muster.extensions.vehicles.vda5050.codec import Codec
+from muster.extensions.vehicles.vda5050.link import BrokerLink
+from muster.extensions.vehicles.vda5050.trial import Outcome, Trial, TrialError
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
 from muster.runtime.files.world_file import World
-from muster.vda5050.codec import Codec
-from muster.vda5050.link import BrokerLink
-from muster.vda5050.trial import Outcome, Trial, TrialError
 
 LISTEN_S = 35.0
 """[s] The standard demands a state every 30 s."""

@@ -18,8 +18,8 @@ from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.loads import LAST_SEEN
 from muster.core.types import ConfigurationError, TaskSpec
 from muster.execution.skills import skill_entries
-from muster.open_rmf.requests import KEPT
-from muster.open_rmf.work import ZONE
+from muster.extensions.open_rmf.rules.requests import KEPT
+from muster.extensions.open_rmf.rules.work import ZONE
 from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.policy_entry import PolicyEntry
 from muster.runtime.files.team_file import SkillEntry

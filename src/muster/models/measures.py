@@ -11,10 +11,10 @@ from pathlib import Path
 
 import numpy as np
 
-from muster.core.services.rollout.comparison import MEASURES, MakeMeasure
-from muster.core.services.rollout.decoded import BestClass, DecodedDetections
-from muster.core.services.rollout.measures import Array, Difference, Measure, OwnMeasure
 from muster.core.types import ConfigurationError
+from muster.extensions.rollout.rules.comparison import MEASURES, MakeMeasure
+from muster.extensions.rollout.rules.decoded import BestClass, DecodedDetections
+from muster.extensions.rollout.rules.measures import Array, Difference, Measure, OwnMeasure
 from muster.models.functions import find_function as find_function
 from muster.models.serving.ladder_file import LadderFile
 from muster.models.vision.pipeline import DETECTIONS

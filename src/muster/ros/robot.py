@@ -25,6 +25,9 @@ from muster.core.transfer.messages import describe_bytes
 from muster.core.types import WITNESS, WITNESS_REPORT, ConfigurationError, StorageError
 from muster.execution.authority import Authority
 from muster.execution.skills import installed_skills
+from muster.extensions.rollout.ros.model_service import ModelService
+from muster.extensions.rollout.ros.team_files import TeamFiles
+from muster.extensions.vehicles.ros.vehicle_link import VehicleFiles
 from muster.models.rollout.folder import ModelFolder, refuse_newer_data
 from muster.models.rollout.trainer import require_installed
 from muster.ros.base import names
@@ -34,11 +37,8 @@ from muster.ros.base.startup import check_settings, start_ros
 from muster.ros.base.steady import steady_now
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
 from muster.ros.coordinator.site_publisher import SitePublisher
-from muster.ros.coordinator.vehicle_link import VehicleFiles
 from muster.ros.coordinator.witness_estop import answer_estops
 from muster.ros.policy.host import PolicyHost, policy_skills
-from muster.ros.rollout.model_service import ModelService
-from muster.ros.rollout.team_files import TeamFiles
 from muster.ros.skills.calls.host import CallHost, call_mappings
 from muster.ros.skills.nav2 import nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode

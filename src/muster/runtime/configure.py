@@ -24,6 +24,7 @@ from muster.core.radio import RadioConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.time_steps import DAY_S
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, RobotProfile
+from muster.extensions.table import EXTENSIONS
 from muster.runtime.allocators import require_allocator
 from muster.runtime.costs import load_costs, with_granted
 from muster.runtime.cron import next_cron
@@ -127,6 +128,7 @@ def coordinator_config(
         walking_only=walking_only_of(world) if team.vehicles else frozenset(),
         bends=world.bends(),
         site_digests=world.digests(),
+        extensions=EXTENSIONS,
     )
 
 

@@ -11,8 +11,8 @@ from __future__ import annotations
 from typing import TypeAlias
 
 from muster.core.types import GroupId, RobotId
+from muster.extensions.vehicles.simulation.faults import VehicleFault
 from muster.simulation.agenda import Span
-from muster.simulation.vehicles.faults import VehicleFault
 
 FILE_CHANGES = ('skill', 'requirement', 'place', 'tool', 'dock', 'capability', 'cost')
 

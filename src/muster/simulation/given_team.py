@@ -14,6 +14,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.types import WITNESS_REPORT, Pose2D, RobotId
 from muster.execution.skills import SkillFactory
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
 from muster.runtime.files.robots.handling import Handling
 from muster.runtime.files.scenario_file import SimulatedCamera
 from muster.runtime.files.vehicles.section import Vda5050Entry
@@ -28,7 +29,6 @@ from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import NODE_TIME_S, Clock, draw_clock
 from muster.simulation.no_body import NoBody
 from muster.simulation.seeded_run import stream_of
-from muster.simulation.vehicles.fleet import VehicleSetup
 
 BodyFactory = Callable[[CoordinatorConfig, Pose2D, Battery, Setting, random.Random], SimulatedBody]
 

@@ -20,6 +20,8 @@ from muster.core.site.rules import Lane, lane
 from muster.core.types import Pose2D, RobotId, separation
 from muster.execution.senses.inputs import ODOMETRY
 from muster.execution.skills import CAMERA
+from muster.extensions.vehicles.simulation.faults import FleetFault, VehicleHalt
+from muster.extensions.vehicles.simulation.fleet import Fleet
 from muster.runtime.faults.failures import (
     FALLS,
     INPUT_FAILURES,
@@ -39,8 +41,6 @@ from muster.simulation.coverage import Outage
 from muster.simulation.operators.foreman import Foreman
 from muster.simulation.radios import Radios
 from muster.simulation.robot import SimulatedRobot, Surroundings
-from muster.simulation.vehicles.faults import FleetFault, VehicleHalt
-from muster.simulation.vehicles.fleet import Fleet
 
 FAULT_MARK = 'fault: '
 """Begins the line of a trace that tells of an injected fault."""

@@ -73,6 +73,8 @@ from muster.core.types import (
     StrangerError,
     TaskId,
 )
+from muster.extensions.vehicles.simulation.links import MemberLinks
+from muster.extensions.vehicles.vda5050.codec import Codec
 from muster.runtime.brake import stop_records
 from muster.runtime.files.world_file import World
 from muster.runtime.processes.allocator_process import AllocatorProcess
@@ -83,8 +85,6 @@ from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
 from muster.simulation.referees.referee import Referee
-from muster.simulation.vehicles.links import MemberLinks
-from muster.vda5050.codec import Codec
 
 SEARCH_STEPS = 20
 """Of the search for a better plan: enough to find trades in so small a team."""

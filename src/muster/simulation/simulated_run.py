@@ -28,6 +28,7 @@ from muster.core.types import (
     TaskId,
 )
 from muster.execution.skills import SkillStep
+from muster.extensions.vehicles.simulation.fleet import Fleet
 from muster.runtime.files.robots.handling import Mishaps
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import SimulatedBody
@@ -59,7 +60,6 @@ from muster.simulation.result import RunResult
 from muster.simulation.robot import SimulatedRobot, Surroundings, replicas_of
 from muster.simulation.seeded_run import SeededRun
 from muster.simulation.sites import world_of
-from muster.simulation.vehicles.fleet import Fleet
 
 BUSY_SHARE = 0.6
 """Drawn work and faults begin within this share of a run's time."""

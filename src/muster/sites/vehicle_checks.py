@@ -12,14 +12,14 @@ import networkx as nx
 
 from muster.core.site.rules import lane
 from muster.core.types import ConfigurationError
+from muster.extensions.vehicles.vda5050.access import read_access
+from muster.extensions.vehicles.vda5050.link import require_paho
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.vehicles.broker import BrokerEntry
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import walking_only_of
 from muster.sites.connectivity import travel_graph
 from muster.sites.world_checks import Finding, Severity
-from muster.vda5050.access import read_access
-from muster.vda5050.link import require_paho
 
 LOOPBACK = ('localhost', '127.0.0.1', '::1')
 

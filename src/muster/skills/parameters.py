@@ -11,7 +11,7 @@ from typing import Any
 from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.loads import LAST_SEEN
 from muster.core.types import ConfigurationError, TaskSpec
-from muster.open_rmf.requests import KEPT
+from muster.extensions.open_rmf.rules.requests import KEPT
 
 
 def parameter_of(spec: TaskSpec, name: str, default: Any = None, other: str = '') -> Any:

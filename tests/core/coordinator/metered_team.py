@@ -34,6 +34,7 @@ from muster.core.raft.config import RaftConfig
 from muster.core.raft.timing import LAN
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Instant, Pose2D, RobotProfile, RobotReport, Stop, Submit, TaskSpec
+from muster.extensions.table import EXTENSIONS
 
 ROBOTS = ('r1', 'r2', 'r3', 'r4', 'r5')
 SIDE, STEP_M = 5, 0.4
@@ -182,4 +183,5 @@ def _config(name: str) -> CoordinatorConfig:
         auction=AuctionConfig(schedule_capacity=1000),
         archive_s=86400.0,
         learning=True,
+        extensions=EXTENSIONS,
     )

@@ -64,6 +64,7 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
+from muster.extensions.table import EXTENSIONS
 
 STEP_S = 0.02
 WALL_S = 1000.0
@@ -175,6 +176,7 @@ class Team:
                     raft=RaftConfig(me=name, voters=names, **asdict(WIFI)),
                     auction=auction or AuctionConfig(),
                     membership=membership or MembershipConfig(),
+                    extensions=EXTENSIONS,
                 )
             )
             for name in names

@@ -29,6 +29,7 @@ from muster.core.types import (
     TaskId,
     TaskSpec,
 )
+from muster.extensions.table import EXTENSIONS
 
 NAMES = ('ann', 'bob', 'cid')
 NOW = 100.0
@@ -51,6 +52,7 @@ def config(**fields: Any) -> CoordinatorConfig:
         roadmap=Roadmap({'bay': Pose2D(0.0, 0.0)}, []),
         raft=RaftConfig(me='ann', voters=NAMES, **asdict(WIFI)),
         **fields,
+        extensions=EXTENSIONS,
     )
 
 

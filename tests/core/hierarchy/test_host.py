@@ -24,6 +24,7 @@ from muster.core.raft.config import RaftConfig
 from muster.core.raft.messages import Vote
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Instant, Pose2D, RobotProfile, StrangerError
+from muster.extensions.table import EXTENSIONS
 
 ROBOTS = {name: RobotProfile(squad=name[0], capabilities=()) for name in ('a1', 'a2', 'b1', 'b2')}
 REPORT = UnitReport(unit='b', term=1, sent_at=1.0, summary=Summary())
@@ -39,6 +40,7 @@ def begin(records: tuple[bytes, ...] = ()) -> Host:
         skills={'go_to': SkillProfile()},
         roadmap=Roadmap({'here': Pose2D(0.0, 0.0)}, ()),
         raft=RaftConfig(me='a1', voters=tuple(ROBOTS)),
+        extensions=EXTENSIONS,
     )
     groups = plan_groups('team', squads_of(ROBOTS), times, times)
     return Host(config, groups, {'': records}, random.Random(1), Instant(0.0, 0.0))

@@ -18,6 +18,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pin, RobotProfile, TaskSpec
+from muster.extensions.table import EXTENSIONS
 
 SKILLS = {'carry': SkillProfile(requires=('arms',))}
 ARMS, NONE = RobotProfile(capabilities=('arms',)), RobotProfile()
@@ -92,6 +93,7 @@ def test_a_robot_is_not_sent_away_from_work_that_takes_all_of_its_squad(ledger: 
             skills=SKILLS,
             roadmap=Roadmap({}, []),
             raft=RaftConfig(me=next(iter(crew)), voters=tuple(crew)),
+            extensions=EXTENSIONS,
         )
         for name, crew in WHOLE.items()
     ]

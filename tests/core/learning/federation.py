@@ -5,9 +5,9 @@
 
 from collections.abc import Callable, Sequence
 
-from muster.core.services.learning.learner import Learner
-from muster.core.services.learning.rounds import Aggregator
 from muster.core.services.learning.types.model import TeamModel, Update
+from muster.extensions.learning.rules.learner import Learner
+from muster.extensions.learning.rules.rounds import Aggregator
 
 
 class Federation:

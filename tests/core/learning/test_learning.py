@@ -11,12 +11,12 @@ import pytest
 from msgspec.structs import replace
 
 from core.learning.federation import Federation
-from muster.core.services.learning.averaging import PARTICIPANTS, average, sampled
-from muster.core.services.learning.learner import Learner
 from muster.core.services.learning.types.corrections import Corrections
 from muster.core.services.learning.types.model import Parameter, TeamModel, Update, flaw_of, key
 from muster.core.services.learning.types.records import Job, Record
 from muster.core.types import Pose2D, StorageError
+from muster.extensions.learning.rules.averaging import PARTICIPANTS, average, sampled
+from muster.extensions.learning.rules.learner import Learner
 from muster.models.rollout.folder import ModelFolder
 
 WALK = key('g1', 'walk')

@@ -10,8 +10,6 @@ import pytest
 from msgspec.structs import replace
 
 from muster.core.model_versions import ModelFile
-from muster.core.services.learning.averaging import PARTICIPANTS
-from muster.core.services.learning.own_rounds import FIRST_VOTE_S, STEP_S, OwnRounds, advanced
 from muster.core.services.learning.types.own_models import (
     MAX_BYTES,
     Fit,
@@ -22,6 +20,8 @@ from muster.core.services.learning.types.own_models import (
     flaw_in,
     flaw_of_arrays,
 )
+from muster.extensions.learning.rules.averaging import PARTICIPANTS
+from muster.extensions.learning.rules.own_rounds import FIRST_VOTE_S, STEP_S, OwnRounds, advanced
 
 START, OTHER = (ModelFile('', 100, digit * 64, digit * 64) for digit in '01')
 MODEL = OwnModel(step=3, version=1, weights=START)

@@ -6,7 +6,7 @@
 import numpy as np
 import pytest
 
-from muster.core.services.rollout.comparison import MEASURES, Comparison
+from muster.extensions.rollout.rules.comparison import MEASURES, Comparison
 
 GATE = 0.25
 

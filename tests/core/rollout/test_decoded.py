@@ -7,8 +7,8 @@ import numpy as np
 import pytest
 
 from muster.core.model_versions import Gates
-from muster.core.services.rollout.comparison import MEASURES, Comparison
-from muster.core.services.rollout.decoded import BestClass, DecodedDetections
+from muster.extensions.rollout.rules.comparison import MEASURES, Comparison
+from muster.extensions.rollout.rules.decoded import BestClass, DecodedDetections
 
 GATE = Gates().max_disagreement
 LABELS = 'crate', 'person', 'bird'

@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 from muster.core.model_versions import Gates, Phase
-from muster.core.services.rollout.gates import Call, Trial
+from muster.extensions.rollout.rules.gates import Call, Trial
 
 ONE = [np.ones(4, np.float32)]
 GOOD, LATE = Call(0.002, ONE), Call(0.011)

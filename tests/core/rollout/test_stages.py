@@ -9,9 +9,9 @@ from tests.core.coordinator.team import team_at_work, with_task
 
 from muster.core.coordinator.base.events import ModelsSensed
 from muster.core.model_versions import LADDER_FILE, Gates, ModelFile, Phase, RolloutPlan, Stage
-from muster.core.services.rollout.agent import LadderStatus
 from muster.core.services.rollout.types.plans import version_of
 from muster.core.types import Outcome, StartRollout, SteerRollout
+from muster.extensions.rollout.rules.agent import LadderStatus
 from muster.selftest.teams.run import TeamRun
 
 HASH = 'a' * 64

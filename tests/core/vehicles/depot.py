@@ -15,11 +15,11 @@ from muster.core.coordinator.base.events import BrokerLinked, VehicleHeard, Vehi
 from muster.core.floor.controller import TrafficController
 from muster.core.ledger.commands import Award, AwardTasks, JoinRobot, SetFloor
 from muster.core.ledger.features import SUPPORTED
-from muster.core.services.vehicles.service import VehicleService
 from muster.core.services.vehicles.types.config import VehicleConfig
 from muster.core.services.vehicles.types.messages import ActionStatus, VehicleOrder
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, Stop
+from muster.extensions.vehicles.rules.service import VehicleService
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files.team_file import Team
 

@@ -5,8 +5,8 @@
 
 from types import SimpleNamespace
 
-from muster.core.services.vehicles.link import Link
 from muster.core.services.vehicles.types.config import VehicleConfig
+from muster.extensions.vehicles.rules.link import Link
 
 from .values import record
 

@@ -8,9 +8,9 @@ from tests.core.floor.desk import Desk, strip
 from tests.plane import first, pose, ticks
 from tests.small_sites import RING, STREET, site
 
-from muster.core.services.vehicles.driver import Aim, Driver
-from muster.core.services.vehicles.routes import RoutePlanner
 from muster.core.services.vehicles.types.config import VehicleConfig
+from muster.extensions.vehicles.rules.driver import Aim, Driver
+from muster.extensions.vehicles.rules.routes import RoutePlanner
 
 from .test_routes import SIDING
 from .values import lanes_of, order, record, state

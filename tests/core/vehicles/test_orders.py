@@ -10,9 +10,9 @@ from msgspec.structs import replace
 from tests.plane import pose
 from tests.small_sites import ring, site
 
-from muster.core.services.vehicles import orders
-from muster.core.services.vehicles.orders import Standing
 from muster.core.services.vehicles.types.messages import ActionStatus, VehicleError
+from muster.extensions.vehicles.rules import orders
+from muster.extensions.vehicles.rules.orders import Standing
 
 from .values import OLDER, ORDER, PICK, PREVIOUS, lanes_of, order, record, state
 

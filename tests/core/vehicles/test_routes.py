@@ -7,10 +7,10 @@ import pytest
 from tests.plane import pose
 from tests.small_sites import RING, STREET, area, site, street
 
-from muster.core.services.vehicles.routes import Mover, RoutePlanner, touches
 from muster.core.site.local_rules import InForce
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Stop
+from muster.extensions.vehicles.rules.routes import Mover, RoutePlanner, touches
 
 from .values import lanes_of
 

@@ -8,11 +8,11 @@ import itertools
 import pytest
 from tests.plane import first, ticks
 
-from muster.core.services.vehicles.link import Heard
-from muster.core.services.vehicles.sender import Sender
 from muster.core.services.vehicles.types.config import VehicleConfig
 from muster.core.services.vehicles.types.messages import ActionStatus, Factsheet
 from muster.core.services.vehicles.types.records import Halt
+from muster.extensions.vehicles.rules.link import Heard
+from muster.extensions.vehicles.rules.sender import Sender
 
 from .member import Member
 from .test_orders import CANCELLED, CONFIRMED, unseen

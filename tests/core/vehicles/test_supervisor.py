@@ -6,11 +6,11 @@
 import pytest
 from tests.plane import first, ticks
 
-from muster.core.services.vehicles.orders import Standing
-from muster.core.services.vehicles.supervisor import Supervisor
 from muster.core.services.vehicles.types.config import VehicleConfig
 from muster.core.services.vehicles.types.messages import VehicleError
 from muster.core.services.vehicles.types.records import Halt, Work
+from muster.extensions.vehicles.rules.orders import Standing
+from muster.extensions.vehicles.rules.supervisor import Supervisor
 
 from .test_orders import FAILED, RUNNING, WHOLE
 from .values import ORDER, PREVIOUS, order, record, state

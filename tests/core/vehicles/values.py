@@ -6,9 +6,9 @@
 from tests.core.floor.desk import graph_of
 from tests.plane import pose
 
-from muster.core.services.vehicles.lanes import VehicleLanes
 from muster.core.services.vehicles.types.messages import Action, OrderNode, VehicleState
 from muster.core.services.vehicles.types.records import Release, VehicleRecord
+from muster.extensions.vehicles.rules.lanes import VehicleLanes
 
 OLDER, PREVIOUS, ORDER = 'muster-a-1', 'muster-a-2', 'muster-a-3'
 PICK = Action('act', 'pick')

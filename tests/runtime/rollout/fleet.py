@@ -15,10 +15,10 @@ from tests.waiting import wait_until
 from muster.core.ledger import commands
 from muster.core.ledger.ledger import Ledger
 from muster.core.model_versions import Gates, RolloutPlan
-from muster.core.services.rollout.agent import RolloutAgent
-from muster.core.services.rollout.stages import StagePlanner
 from muster.core.transfer.messages import Fetch, Query
 from muster.core.transfer.uploader import Uploader
+from muster.extensions.rollout.rules.agent import RolloutAgent
+from muster.extensions.rollout.rules.stages import StagePlanner
 from muster.models.rollout.folder import ModelFolder
 from muster.models.rollout.managed_ladder import ManagedLadder
 from muster.models.rollout.package import make_package

@@ -21,10 +21,10 @@ from muster.core.ledger.history import Archive
 from muster.core.transfer.pacing import TokenBucket
 from muster.core.types import Outcome, TaskResult
 from muster.execution.results import Result, ResultBox
+from muster.extensions.rollout.ros import team_files
 from muster.models.rollout import older_copies
 from muster.models.rollout.result_shelf import receipt_for
 from muster.ros.base.file_needs import FileNeeds
-from muster.ros.rollout import team_files
 from muster.runtime.storage import reserve
 from muster.runtime.storage.archive import FILE_NAME, ArchiveFile
 from muster.runtime.storage.archive_writer import ArchiveWriter

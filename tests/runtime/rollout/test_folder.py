@@ -6,13 +6,13 @@
 import subprocess
 import sys
 
-from muster.core.services.rollout.agent import LadderStatus
+from muster.extensions.rollout.rules.agent import LadderStatus
 from muster.models.rollout.folder import ModelFolder, StoredStatus
 
 READ_IN_THREADS = """
 import sys, threading
 from pathlib import Path
-from muster.core.services.rollout.agent import LadderStatus
+from muster.extensions.rollout.rules.agent import LadderStatus
 from muster.models.rollout.folder import ModelFolder
 
 def read():

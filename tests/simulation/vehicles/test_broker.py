@@ -10,9 +10,9 @@ from collections import Counter
 
 import pytest
 
+from muster.extensions.vehicles.simulation.broker import Broker, Client
+from muster.extensions.vehicles.vda5050.codec import Publication
 from muster.simulation.agenda import Agenda
-from muster.simulation.vehicles.broker import Broker, Client
-from muster.vda5050.codec import Publication
 
 STATE, WILL = Publication('state', b'well'), Publication('connection', b'broken', True)
 

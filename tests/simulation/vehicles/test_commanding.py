@@ -20,10 +20,10 @@ from muster.core.types import (
     TaskState,
     separation,
 )
+from muster.extensions.vehicles.simulation.faults import BrokerCut, BrokerOutage, VehicleTrouble
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
+from muster.extensions.vehicles.simulation.vehicle import VehicleTraits
 from muster.simulation.faults import Crash
-from muster.simulation.vehicles.faults import BrokerCut, BrokerOutage, VehicleTrouble
-from muster.simulation.vehicles.fleet import VehicleSetup
-from muster.simulation.vehicles.vehicle import VehicleTraits
 
 from .yard import YARD, Yard
 

@@ -14,8 +14,8 @@ from click.testing import CliRunner
 
 from muster.cli.commands.simulate import simulate
 from muster.core.types import Stop, Submit, TaskSpec, separation
+from muster.extensions.vehicles.simulation import faults
 from muster.selftest.shifts.cases import draw_mixed_case, draw_plain_case, run_case, shrink_case
-from muster.simulation.vehicles import faults
 from muster.sites.world_checks import check_world
 
 from .yard import Yard

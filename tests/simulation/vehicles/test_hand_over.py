@@ -15,7 +15,6 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.planning.meeting_spots import spot_beside
 from muster.core.ledger.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.task import Task
-from muster.core.services.vehicles import courtesy, guest
 from muster.core.types import (
     Cancel,
     Interrupt,
@@ -29,14 +28,15 @@ from muster.core.types import (
     separation,
 )
 from muster.execution.skills import installed_skills
-from muster.runtime.files.world_file import Area, Parcel, World
-from muster.simulation.faults import Crash
-from muster.simulation.vehicles.faults import (
+from muster.extensions.vehicles.rules import courtesy, guest
+from muster.extensions.vehicles.simulation.faults import (
     FATAL_ERROR,
     BrokerCut,
     BrokerOutage,
     VehicleTrouble,
 )
+from muster.runtime.files.world_file import Area, Parcel, World
+from muster.simulation.faults import Crash
 
 PARCELS = (Parcel(name='box', place='sw'), Parcel(name='crate', place='se'))
 SITE = YARD.model_copy(update={'parcels': PARCELS})

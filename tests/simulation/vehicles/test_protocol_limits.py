@@ -9,9 +9,9 @@ import pytest
 
 from muster.core.services.vehicles.types.messages import VehicleOrder
 from muster.core.types import TaskState
+from muster.extensions.vehicles.simulation import wire
+from muster.extensions.vehicles.simulation.habits import MAKES
 from muster.runtime.files.world_file import World
-from muster.simulation.vehicles import wire
-from muster.simulation.vehicles.habits import MAKES
 
 from .test_commanding import actions, carry
 from .test_supervision import Team

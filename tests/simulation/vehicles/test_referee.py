@@ -9,12 +9,12 @@ import pytest
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import EndTask
-from muster.core.services.vehicles.plans import VehiclePlans
 from muster.core.services.vehicles.types.messages import InstantAction, OrderNode, VehicleOrder
 from muster.core.types import Outcome, Pose2D, SetLane
-from muster.simulation.vehicles.faults import BrokerCut
-from muster.simulation.vehicles.fleet import VehicleSetup
-from muster.simulation.vehicles.vehicle import VehicleTraits
+from muster.extensions.vehicles.rules.plans import VehiclePlans
+from muster.extensions.vehicles.simulation.faults import BrokerCut
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
+from muster.extensions.vehicles.simulation.vehicle import VehicleTraits
 
 from .yard import YARD, Yard
 

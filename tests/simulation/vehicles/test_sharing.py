@@ -6,7 +6,6 @@
 import pytest
 from msgspec.structs import replace
 
-from muster.core.services.vehicles.plans import VehiclePlans
 from muster.core.services.vehicles.types.messages import OrderNode, VehicleOrder
 from muster.core.types import (
     CONFIRM,
@@ -20,11 +19,12 @@ from muster.core.types import (
     TaskState,
     separation,
 )
+from muster.extensions.vehicles.rules.plans import VehiclePlans
+from muster.extensions.vehicles.simulation.faults import BrokerCut
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
+from muster.extensions.vehicles.simulation.vehicle import VehicleTraits
+from muster.extensions.vehicles.vda5050.tracker import Tracker
 from muster.runtime.files.world_file import World
-from muster.simulation.vehicles.faults import BrokerCut
-from muster.simulation.vehicles.fleet import VehicleSetup
-from muster.simulation.vehicles.vehicle import VehicleTraits
-from muster.vda5050.tracker import Tracker
 
 from .test_commanding import MEMBERS, actions, carry, is_at, note, play
 from .yard import YARD, Yard

@@ -11,11 +11,11 @@ from tests.inputs.stepped_run import SteppedRun
 
 from muster.core.services.vehicles.types.messages import VehicleError
 from muster.core.types import Cancel, PauseRobot, TaskState, separation
+from muster.extensions.vehicles.simulation import faults
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
+from muster.extensions.vehicles.simulation.habits import MAKES, NEED_THEIR_DIALECT, Habits
+from muster.extensions.vehicles.simulation.vehicle import VehicleTraits
 from muster.simulation.faults import Crash
-from muster.simulation.vehicles import faults
-from muster.simulation.vehicles.fleet import VehicleSetup
-from muster.simulation.vehicles.habits import MAKES, NEED_THEIR_DIALECT, Habits
-from muster.simulation.vehicles.vehicle import VehicleTraits
 
 from .test_commanding import actions, carry
 from .yard import YARD, Yard

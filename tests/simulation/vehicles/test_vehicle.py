@@ -16,7 +16,7 @@ from muster.core.services.vehicles.types.messages import (
     VehicleOrder,
 )
 from muster.core.types import Pose2D
-from muster.simulation.vehicles.vehicle import ModelledVehicle, VehicleTraits
+from muster.extensions.vehicles.simulation.vehicle import ModelledVehicle, VehicleTraits
 
 PICK = Action('a', 'pick')
 

@@ -16,6 +16,7 @@ from typing import Any
 
 from muster.core.ledger.task import Task
 from muster.core.types import Request, Stop, Submit, TaskSpec
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
@@ -23,7 +24,6 @@ from muster.selftest.teams.run import REAL_SKILLS
 from muster.simulation.faults import Fault
 from muster.simulation.given_team import GivenTeam
 from muster.simulation.simulated_run import SimulatedRun
-from muster.simulation.vehicles.fleet import VehicleSetup
 
 YARD = World.model_validate(
     {

@@ -20,7 +20,7 @@ from muster.core.types import ConfigurationError
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from muster.equipment.device import Reading
+    from muster.extensions.equipment.device import Reading
     from muster.runtime.equipment_file import EquipmentFile
     from muster.runtime.files.team_file import Team
 
@@ -43,8 +43,8 @@ def read(team_name: str, as_json: bool) -> None:
     """
     import asyncio
 
-    from muster.equipment.plant import Plant
-    from muster.equipment.service import probe
+    from muster.extensions.equipment.plant import Plant
+    from muster.extensions.equipment.service import probe
 
     team, path, mapping = _read_files(team_name)
 
@@ -75,8 +75,8 @@ def serve(team_name: str, name: str | None, local_only: bool) -> None:
 
     from muster.client import AsyncClient
     from muster.client.ros.team_link import team_environment
-    from muster.equipment.plant import Plant
-    from muster.equipment.service import EquipmentService
+    from muster.extensions.equipment.plant import Plant
+    from muster.extensions.equipment.service import EquipmentService
     from muster.runtime.access.signing_key import KEY_VARIABLE
     from muster.runtime.files.share import find_config
     from muster.runtime.processes.stop_signals import StopSignals

@@ -15,7 +15,7 @@ from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
-    from muster.core.services.learning.status import Learning
+    from muster.extensions.learning.rules.status import Learning
 
 SHOWN_ERRORS = 10
 

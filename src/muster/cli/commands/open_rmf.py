@@ -43,13 +43,13 @@ def open_rmf(fleet: str, level: str, server: str, beside_dispatcher: bool) -> No
     The adapter can run on any computer that can reach the team, and can start before or after the
     robots. It needs the ROS package rmf_task_msgs.
     """
-    from muster.rmf_adapter.interfaces import task_messages
+    from muster.extensions.open_rmf.adapter.interfaces import task_messages
 
     messages = task_messages()
 
     from muster.client.ros.team_link import team_environment
-    from muster.rmf_adapter.adapter import Terms
-    from muster.rmf_adapter.service import serve
+    from muster.extensions.open_rmf.adapter.adapter import Terms
+    from muster.extensions.open_rmf.adapter.service import serve
 
     terms = Terms(fleet=fleet, level=level, is_alone=not beside_dispatcher)
     environment = team_environment()

@@ -27,15 +27,15 @@ from muster.client.ros.live_runs import team_environment
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.ros_session import RosSession
 from muster.core.model_versions import Gates, RolloutPlan, Stage
-from muster.core.services.rollout.status import Models, RolloutSummary
 from muster.core.services.rollout.types.plans import plan_flaws
 from muster.core.transfer.messages import Fetch, Message, Outgoing, Query
 from muster.core.transfer.uploader import Uploader
 from muster.core.types import ConfigurationError, StartRollout
+from muster.extensions.rollout.ros.file_link import FileLink
+from muster.extensions.rollout.rules.status import Models, RolloutSummary
 from muster.models.rollout.package import Package, make_package
 from muster.models.rollout.supplier import BYTES_PER_MBIT
 from muster.models.serving.ladder_file import LadderFile
-from muster.ros.rollout.file_link import FileLink
 from muster.runtime.files.share import find_config
 
 LOOK_S = 0.2

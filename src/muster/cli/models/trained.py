@@ -20,10 +20,10 @@ from muster.core.model_versions import ModelFile
 from muster.core.transfer.downloader import POLL_S
 from muster.core.transfer.pacing import TokenBucket
 from muster.core.types import ConfigurationError
+from muster.extensions.rollout.ros.file_link import FileLink
 from muster.models.rollout.folder import ModelFolder
 from muster.models.rollout.supplier import FIRST_RATE
 from muster.models.rollout.weight_exchange import WeightExchange
-from muster.ros.rollout.file_link import FileLink
 
 
 def with_trained(

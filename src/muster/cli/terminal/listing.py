@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from muster.client.team_state import TeamState
     from muster.core.coordinator.base.views import RobotView
     from muster.core.coordinator.status.explanation import Explanation
-    from muster.core.services.rollout.status import RolloutSummary
+    from muster.extensions.rollout.rules.status import RolloutSummary
 
 UNTOLD = ('rank', 'group', 'ready', 'ended', 'failed_by', 'avoid', 'failed_on', 'account')
 """What the ledger holds of a task and muster_msgs/Task does not."""

@@ -19,11 +19,11 @@ from muster.client.jobs.link import Job, until
 from muster.core.model_versions import ModelFile
 from muster.core.transfer.messages import Message, Offer, Outgoing, Query
 from muster.core.transfer.pacing import TokenBucket
+from muster.extensions.rollout.ros.file_link import FileLink
 from muster.models.rollout.file_shelf import FileShelf
 from muster.models.rollout.folder import ModelFolder
 from muster.models.rollout.supplier import FIRST_RATE
 from muster.models.rollout.weight_exchange import QUERIES_PER_S
-from muster.ros.rollout.file_link import FileLink
 
 ASK_S = 0.3
 """[s] between two questions who has a file."""

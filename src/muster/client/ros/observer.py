@@ -30,8 +30,8 @@ from muster.client.ros.two_teams import TwoTeams
 from muster.client.squads import squads_in
 from muster.client.team_state import TeamState
 from muster.core.remedy_lists import RemedyList
-from muster.core.services.rollout.status import RobotModels
 from muster.core.types import UNREADABLE, GroupId, Response, RobotId, TaskId
+from muster.extensions.rollout.rules.status import RobotModels
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import response_from_msg, time_to_msg, warning_to_msg

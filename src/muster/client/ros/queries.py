@@ -17,8 +17,8 @@ from muster.client.ros.inquiry import Inquiry
 from muster.client.ros.team_link import FIND_S, LATCHED_S, Job, TeamLink, until
 from muster.client.transport import ANSWER_S, StopReport
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.services.rollout.status import Models
 from muster.core.types import RobotId, TaskId
+from muster.extensions.rollout.rules.status import Models
 from muster.ros.base.conversions import explanation_from_msg
 from muster.ros.base.same_names import text_to_msg
 

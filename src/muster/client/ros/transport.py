@@ -42,7 +42,6 @@ from muster.client.transport import (
     Survey,
 )
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.services.rollout.status import Models
 from muster.core.types import (
     Request,
     Response,
@@ -50,6 +49,7 @@ from muster.core.types import (
     Stop,
     TaskId,
 )
+from muster.extensions.rollout.rules.status import Models
 
 LOOK_S = 1.0
 """[s] between two searches for a team."""

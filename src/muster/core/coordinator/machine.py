@@ -80,8 +80,7 @@ from muster.core.membership.clocks import Reading
 from muster.core.membership.watch import Watch
 from muster.core.progress.obstructions import Obstructions
 from muster.core.queues import KnownQueues
-from muster.core.services.interface import NO_SERVICES, MemberContext, Services
-from muster.core.services.table import build_services
+from muster.core.services.interface import NO_SERVICES, MemberContext, Services, build_services
 from muster.core.site.roadmap import Roadmap
 from muster.core.stops.table import Stops
 from muster.core.types import (

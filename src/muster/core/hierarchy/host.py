@@ -64,8 +64,7 @@ from muster.core.hierarchy.parent.station import Station
 from muster.core.hierarchy.upper_groups import UpperGroups
 from muster.core.ledger.floor import recorded_falls
 from muster.core.model_versions import ModelFile
-from muster.core.services.interface import FloorContext, Service
-from muster.core.services.table import build_services
+from muster.core.services.interface import FloorContext, Service, build_services
 from muster.core.stops.keeper import StopKeeper
 from muster.core.types import (
     GroupId,

@@ -201,3 +201,9 @@ NO_SERVICES = Services({})
 def find(services: Iterable[Service], kind: type[Kind]) -> Kind | None:
     """Return the service of a class, if it runs."""
     return next((one for one in services if isinstance(one, kind)), None)
+
+
+def build_services(context: Context) -> Services:
+    """Build the services that a team needs in one context."""
+    built = {name: build(context) for name, build in context.config.extensions.items()}
+    return Services({name: one for name, one in built.items() if one is not None})

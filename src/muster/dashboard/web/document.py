@@ -53,7 +53,6 @@ from muster.core.coordinator.base.views import Controls, RobotView
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
-from muster.core.services.rollout.status import Models
 from muster.core.services.rollout.types.orders import LadderStatus
 from muster.core.site.roadmap import lane
 from muster.core.task_fields import SETTINGS
@@ -94,6 +93,7 @@ from muster.dashboard.web.rows import (
 )
 from muster.dashboard.web.tail import Tail
 from muster.dashboard.web.traffic import LiveTraffic
+from muster.extensions.rollout.rules.status import Models
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, LedgerTask, Record
 from muster.invariants.retelling import Retelling
 from muster.runtime.files.world_file import World

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import numpy as np
 
-from muster.core.services.rollout.comparison import Comparison
 from muster.core.types import ConfigurationError
+from muster.extensions.rollout.rules.comparison import Comparison
 from muster.models.building.closed_loop import judge_walking
 from muster.models.building.measuring import Outputs, measure
 from muster.models.building.metrics import METRICS, compared, find_metric

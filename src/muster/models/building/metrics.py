@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 
 import numpy as np
 
-from muster.core.services.rollout.comparison import Comparison
+from muster.extensions.rollout.rules.comparison import Comparison
 from muster.models.building.measuring import Outputs
 from muster.models.building.samples import LABELS, Array, Sample
 from muster.models.measures import find_function

@@ -15,8 +15,8 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from muster.core.services.rollout.comparison import Comparison
 from muster.core.types import ConfigurationError
+from muster.extensions.rollout.rules.comparison import Comparison
 from muster.models.building.measuring import Measurement, Outputs
 from muster.models.building.metrics import compared, find_metric
 from muster.models.building.options import BuildOptions

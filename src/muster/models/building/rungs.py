@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from muster.core.services.rollout.comparison import MEASURES
+from muster.extensions.rollout.rules.comparison import MEASURES
 from muster.models.building.measuring import Measurement, Outputs
 from muster.models.building.options import (
     BuildOptions,

@@ -32,9 +32,9 @@ import numpy as np
 import yaml
 
 from muster.core.model_versions import LADDER_FILE, Version
-from muster.core.services.rollout.comparison import MEASURES
 from muster.core.services.rollout.types.plans import DATA_ONLY, MAX_VERSION_BYTES, version_of
 from muster.core.types import ConfigurationError
+from muster.extensions.rollout.rules.comparison import MEASURES
 from muster.models.rollout.store import describe, read_range
 from muster.models.serving.ladder_file import LadderFile, locate, locate_sample, read_ladder
 from muster.models.vision.decoders import DECODERS

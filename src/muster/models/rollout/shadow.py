@@ -19,7 +19,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from muster.core.services.rollout.gates import Call, Trial
+from muster.extensions.rollout.rules.gates import Call, Trial
 from muster.models.rollout.store import describe
 from muster.models.selection.signature import InputError
 from muster.models.selection.verdict import Values

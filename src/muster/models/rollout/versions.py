@@ -26,11 +26,11 @@ import msgspec
 import psutil
 
 from muster.core.model_versions import Phase, Version
-from muster.core.services.rollout.comparison import Comparison
-from muster.core.services.rollout.gates import Trial
-from muster.core.services.rollout.stages import SILENCE_S
 from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder
 from muster.core.types import ConfigurationError
+from muster.extensions.rollout.rules.comparison import Comparison
+from muster.extensions.rollout.rules.gates import Trial
+from muster.extensions.rollout.rules.stages import SILENCE_S
 from muster.models.measures import ladder_measures
 from muster.models.rollout.folder import ModelFolder, StoredStatus
 from muster.models.rollout.package import read_received, require_own_code

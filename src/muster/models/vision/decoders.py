@@ -30,7 +30,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
-from muster.core.services.rollout.detections import overlaps
+from muster.extensions.rollout.rules.detections import overlaps
 from muster.models.functions import find_function
 
 Array = NDArray[Any]

@@ -11,10 +11,10 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from muster.core.services.rollout.decoded import clear_score
-from muster.core.services.rollout.detections import OVERLAP, pair, shared_areas
-from muster.core.services.rollout.measures import Array
 from muster.core.types import ConfigurationError
+from muster.extensions.rollout.rules.decoded import clear_score
+from muster.extensions.rollout.rules.detections import OVERLAP, pair, shared_areas
+from muster.extensions.rollout.rules.measures import Array
 from muster.models.vision.photographs import Samples
 from muster.models.vision.settings import DecoderEntry
 

@@ -24,17 +24,19 @@ from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
 from muster.core.model_versions import Rollouts
 from muster.core.services.interface import find
-from muster.core.services.learning.hooks import LearningMember
-from muster.core.services.learning.status import Learning
 from muster.core.services.learning.types.events import ModelTrained, RecordsRead
 from muster.core.services.learning.types.own_models import OwnModel, Training
 from muster.core.services.learning.types.records import Memory
-from muster.core.services.rollout.hooks import RolloutMember
 from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder, ModelsSensed
 from muster.core.services.vehicles.types.messages import VehicleState
 from muster.core.services.vehicles.types.records import VehicleRecord
 from muster.core.types import Instant, RobotId, StorageError
 from muster.execution.authority import Authority
+from muster.extensions.learning.rules.hooks import LearningMember
+from muster.extensions.learning.rules.status import Learning
+from muster.extensions.rollout.rules.hooks import RolloutMember
+from muster.extensions.vehicles.ros.vehicle_estop import VehicleEstop
+from muster.extensions.vehicles.ros.vehicle_link import VehicleFiles, VehicleLink
 from muster.ros.base import names
 from muster.ros.base.estops import record_estop
 from muster.ros.base.event_log import EventLog
@@ -47,8 +49,6 @@ from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.coordinator.driver import Driver
-from muster.ros.coordinator.vehicle_estop import VehicleEstop
-from muster.ros.coordinator.vehicle_link import VehicleFiles, VehicleLink
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 from muster.runtime.backup.generation import read_generation

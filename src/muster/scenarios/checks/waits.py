@@ -9,10 +9,10 @@ from collections.abc import Iterator
 
 from muster.core.ledger.task import Task
 from muster.core.services.interface import find
-from muster.core.services.vehicles.hooks import VehicleGuests
 from muster.core.types import RobotId, TaskState, separation
 from muster.core.waits import Wait
 from muster.execution.executor import SLOWED
+from muster.extensions.vehicles.rules.hooks import VehicleGuests
 from muster.scenarios.checks.causes import (
     BROKER,
     EVACUATION,

@@ -17,12 +17,13 @@ from functools import partial
 
 import msgspec
 
-from muster.core.services.learning.rounds import ROUND_S
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import HAND_OVER, TEAM, Pose2D, RobotId, Stop, TaskState
 from muster.dashboard.fallbacks import Fallback, defects
 from muster.dashboard.recorder import ledger_entry
 from muster.execution.skills import SkillFactory
+from muster.extensions.learning.rules.rounds import ROUND_S
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.robots.battery_traits import (
     TRAITS,
@@ -52,7 +53,6 @@ from muster.simulation.given_team import GivenTeam
 from muster.simulation.injector import FAULT_MARK
 from muster.simulation.result import RunResult
 from muster.simulation.simulated_run import SimulatedRun
-from muster.simulation.vehicles.fleet import VehicleSetup
 
 RUN = 'rehearsal'
 """What request ids begin with."""

@@ -15,6 +15,7 @@ from muster.core.allocation.config import AuctionConfig
 from muster.core.membership.config import MembershipConfig
 from muster.core.types import TEAM, ConfigurationError, RobotId, TaskId, TaskState
 from muster.dashboard.fallbacks import Fallback, defects, fallbacks_in
+from muster.extensions.vehicles.simulation.vehicle import TOUCHED
 from muster.invariants import History, Record, Verdict
 from muster.invariants.camera_walk import CameraWalk
 from muster.invariants.check import check_all
@@ -43,7 +44,6 @@ from muster.runtime.files.scenario_file import Sensors
 from muster.runtime.files.team_file import Coordination
 from muster.scenarios.play.requests import RequestLine, cancelled_by
 from muster.simulation.referees import table
-from muster.simulation.vehicles.vehicle import TOUCHED
 
 T = TypeVar('T')
 INVARIANTS = tuple(row.name for row in table.INVARIANTS)

@@ -24,9 +24,9 @@ from muster.client.transport import (
 )
 from muster.core.coordinator.status.explanation import Explanation, explain_ended
 from muster.core.services.interface import find
-from muster.core.services.learning.hooks import LearningMember
-from muster.core.services.rollout.status import Models, RobotModels, summaries_of
 from muster.core.types import Request, Response, RobotId, Stop, TaskId
+from muster.extensions.learning.rules.hooks import LearningMember
+from muster.extensions.rollout.rules.status import Models, RobotModels, summaries_of
 from muster.runtime.storage.archive import Query
 from muster.scenarios.virtual import bodies
 from muster.scenarios.virtual.link import VirtualLink

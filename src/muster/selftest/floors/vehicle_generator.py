@@ -12,12 +12,12 @@ from dataclasses import replace
 
 from muster.core.services.vehicles.types.config import VEHICLE
 from muster.core.types import MISSION, Pose2D, RobotId, Step, Stop, TaskSpec, separation
+from muster.extensions.vehicles.simulation import faults
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
+from muster.extensions.vehicles.simulation.habits import draw_habits
+from muster.extensions.vehicles.simulation.vehicle import VehicleTraits
 from muster.runtime.files.world_file import DOCK, World
 from muster.selftest.floors.generator import CELL_M, HALL, Site, draw_site
-from muster.simulation.vehicles import faults
-from muster.simulation.vehicles.fleet import VehicleSetup
-from muster.simulation.vehicles.habits import draw_habits
-from muster.simulation.vehicles.vehicle import VehicleTraits
 
 STARTS_PER_CORNER, CORNERS_PER_HALL = 3, 2
 LEVEL = 'ground'

@@ -22,11 +22,11 @@ from muster.core.model_versions import (
     Stage,
 )
 from muster.core.services.interface import find
-from muster.core.services.rollout.hooks import RolloutMember
-from muster.core.services.rollout.stages import SILENCE_S
 from muster.core.services.rollout.types.orders import LadderStatus, ModelOrder
 from muster.core.services.rollout.types.plans import version_of
 from muster.core.types import Request, RobotId, StartRollout, SteerRollout
+from muster.extensions.rollout.rules.hooks import RolloutMember
+from muster.extensions.rollout.rules.stages import SILENCE_S
 from muster.simulation.operators.workload import Operators
 from muster.simulation.referees.judge import Judge
 from muster.simulation.robot import SimulatedRobot, Surroundings

@@ -17,6 +17,7 @@ from typing import Any
 import msgspec
 
 from muster.core.types import RequestId, RobotId, Stop, Submit, TaskSpec
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
 from muster.selftest.floors import vehicle_generator
 from muster.selftest.floors.generator import Site, draw_site
 from muster.selftest.floors.rule_generator import equipment, with_rules
@@ -27,7 +28,6 @@ from muster.selftest.teams.schedule import draw_schedule
 from muster.simulation import faults
 from muster.simulation.crew import results_of
 from muster.simulation.result import CampaignResult, RunResult, sum_up
-from muster.simulation.vehicles.fleet import VehicleSetup
 
 ROBOTS = (2, 16)
 MOST_IN_SQUAD = 8

@@ -14,6 +14,7 @@ from typing import Any
 from muster.client.asynchronous import AsyncClient
 from muster.core.remedies import Remedy
 from muster.core.types import MusterError, Pose2D, RobotId, Stop, separation
+from muster.extensions.vehicles.simulation.faults import VehicleTrouble
 from muster.runtime.faults.failures import DEAD_SPOT, MEND, Failure
 from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.world_file import World
@@ -25,7 +26,6 @@ from muster.simulation.faults import LiftRecall, SilentBuilding
 from muster.simulation.injector import middle
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.rules import polygon_distance
-from muster.simulation.vehicles.faults import VehicleTrouble
 from muster.sites.writing import world_text
 
 PATIENCE_S = 60.0

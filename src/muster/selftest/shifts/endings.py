@@ -10,11 +10,11 @@ import json
 from muster.core.ledger.hand_over.meetings import parts_with
 from muster.core.ledger.task import Task
 from muster.core.types import TEAM, TaskState
+from muster.extensions.vehicles.simulation.faults import FORGETTING, VehicleTrouble
 from muster.scenarios.checks.routes import AROUND_M, crosses_area
 from muster.scenarios.checks.truth import Truth
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import to_path
-from muster.simulation.vehicles.faults import FORGETTING, VehicleTrouble
 
 
 def has_ended_well(task: Task, truth: Truth) -> bool:

@@ -38,6 +38,8 @@ import msgspec
 
 from muster.client.models import MissionModel, TaskModel
 from muster.core.operations.table import OPERATIONS
+from muster.extensions.vehicles.simulation import faults
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
 from muster.runtime.allocators import SHIPPED
 from muster.selftest.floors.vehicle_generator import with_habits
 from muster.selftest.shifts.features import BASICS, FEATURES, LABEL, features_of
@@ -45,8 +47,6 @@ from muster.selftest.shifts.requests import Subjects, draw_arguments
 from muster.selftest.shifts.shift import Happening, Moment, Shift
 from muster.selftest.shifts.site import CORRIDOR, LEVEL, draw_world
 from muster.simulation.clock import NODE_TIME_S
-from muster.simulation.vehicles import faults
-from muster.simulation.vehicles.fleet import VehicleSetup
 
 TEAM_SIZES = (2, 2, 2, 3)
 STATIONS = ('shelf', 'bench', 'desk')

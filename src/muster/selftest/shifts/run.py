@@ -22,6 +22,7 @@ import msgspec
 
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import RemoveSchedule, RobotId, Submit, TaskSpec
+from muster.extensions.vehicles.simulation.faults import FleetFault
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.scenario_file import Stage
 from muster.scenarios.checks.shown_state import ShownStateChecker
@@ -39,7 +40,6 @@ from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.computer_faults import AnyFault
 from muster.simulation.faults import Crash, LiftRecall, SilentBuilding
 from muster.simulation.result import RunResult
-from muster.simulation.vehicles.faults import FleetFault
 
 UNLOADS_S = 5.0
 SPARE_TASKS = 1

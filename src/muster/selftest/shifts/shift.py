@@ -10,8 +10,8 @@ from typing import Annotated, Any
 
 import msgspec
 
+from muster.extensions.vehicles.simulation.fleet import VehicleSetup
 from muster.simulation.faults import Fault
-from muster.simulation.vehicles.fleet import VehicleSetup
 
 
 class Happening(str, enum.Enum):

@@ -16,13 +16,13 @@ import yaml
 
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import ConfigurationError, TaskSpec
+from muster.extensions.vehicles.simulation.faults import FleetFault
 from muster.runtime.faults.failures import ALL_FAILURES, DEAD_SPOT, ROAMING, Failure
 from muster.runtime.files.scenario_file import Scenario, Stage, site_offences
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.world_file import World
 from muster.selftest.shifts.shift import Event, Happening, Shift
-from muster.simulation.vehicles.faults import FleetFault
 from muster.sites.writing import world_text
 
 DRAIN_S = 1200.0

@@ -34,6 +34,7 @@ from muster.core.types import (
     separation,
 )
 from muster.execution.skills import SkillFactory
+from muster.extensions.table import EXTENSIONS
 from muster.runtime.site_traffic import floor_graph_of, spots_of
 from muster.selftest.operators.drawn_work import PLACES, Workload
 from muster.selftest.operators.jobs import EVERY_S, JobSystem
@@ -274,6 +275,7 @@ def _draw_team(
             home=home,
             spots=spots,
             floor=floor_graph_of(shelves, FloorConfig()) if shelves else None,
+            extensions=EXTENSIONS,
         )
         clocks[name] = draw_clock(rng, membership.clock_drift)
         starts[name] = _clear_of(starts.values(), poses[rng.choice(PLACES)], poses, spots)

@@ -10,10 +10,10 @@ from functools import partial
 from typing import TypeAlias
 
 from muster.core.types import Pause, PauseRobot, Pin, Request, RequestId, SetHome, SetPause
+from muster.extensions.vehicles.simulation.faults import VehicleHalt
 from muster.simulation.faults import HomeStay, Pinning, TeamPause
 from muster.simulation.operators.workload import REPEAT_S
 from muster.simulation.robot import Surroundings
-from muster.simulation.vehicles.faults import VehicleHalt
 
 Order: TypeAlias = TeamPause | HomeStay | Pinning | VehicleHalt
 BITES = {

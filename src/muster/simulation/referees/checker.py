@@ -13,6 +13,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.loads import LIES_AT_M
 from muster.core.types import GroupId, Pose2D, RobotId, Stop, TaskId, separation
 from muster.execution.skills import SkillStep
+from muster.extensions.vehicles.simulation.fleet import Fleet
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.kinematic import KinematicBody
@@ -22,7 +23,6 @@ from muster.simulation.referees.links import TrueLinks
 from muster.simulation.referees.referee import Referee
 from muster.simulation.referees.traffic import TrafficReferee
 from muster.simulation.robot import SimulatedRobot, Surroundings
-from muster.simulation.vehicles.fleet import Fleet
 
 Report = Callable[[str, str], None]
 """Takes the robot, task or station that a violation concerns, and its description."""

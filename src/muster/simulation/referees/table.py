@@ -22,6 +22,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from muster.extensions.vehicles.simulation.referee import VehicleReferee
 from muster.simulation.referees.checker import Report, Run
 from muster.simulation.referees.control import ControlChecker
 from muster.simulation.referees.deliveries import DeliveryChecker
@@ -36,7 +37,6 @@ from muster.simulation.referees.rules import RuleChecker
 from muster.simulation.referees.sight import SightChecker, judged_bodies
 from muster.simulation.referees.stock import StockChecker
 from muster.simulation.referees.stops import StopChecker
-from muster.simulation.vehicles.referee import VehicleReferee
 
 Build = Callable[[Run, Report], Judge | None]
 """Returns the judge for a run, or None if the run has nothing of what it judges."""

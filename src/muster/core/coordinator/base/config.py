@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Literal
+from typing import Any, Literal
 
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.consensus_bundle import BundleConfig
@@ -199,6 +199,8 @@ class CoordinatorConfig:
     """Patterns for the names of the loads that are containers."""
     load_kinds: LoadKinds = field(default_factory=dict)
     work_places: tuple[str, ...] = ()
+    extensions: Mapping[str, Callable[[Any], Any]] = field(default_factory=dict, compare=False)
+    """By name, what builds each optional `Service` from its context."""
     """The places of any kind that is not meant for passing, charging or waiting."""
 
     def __post_init__(self) -> None:

@@ -51,8 +51,7 @@ from muster.core.ledger.features import Feature
 from muster.core.ledger.help_requests import is_help_news
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.model_versions import ModelReport
-from muster.core.services.interface import LeaderContext
-from muster.core.services.table import build_services
+from muster.core.services.interface import LeaderContext, build_services
 from muster.core.types import (
     Blocker,
     GroupId,
