@@ -122,7 +122,12 @@ def test_events_enclose_the_commands_of_an_attempt():
     robot.walked()
     (ended,) = robot.commands.after
     assert (ended.kind, ended.task_id, ended.attempt) == ('execution_ended', 'task', 1)
-    assert ended.data == {'outcome': 'TASK_FAILED', 'trouble': 20, 'last_command_s': 103.125}
+    assert ended.data == {
+        'outcome': 'TASK_FAILED',
+        'trouble': 20,
+        'skill': 'work',
+        'last_command_s': 103.125,
+    }
     robot.walked(1)
     assert len(robot.events) == 4
 
