@@ -96,8 +96,8 @@ class NearLanes(NamedTuple):
         pieces = renumbered.take(self.pieces.take(rows, axis=0))
         found = NearLanes(metres, pieces, self.is_as_near.take(rows, axis=0))
         stale = np.flatnonzero((rows < 0) | edit.lanes.reach(points, metres + CORNER_M))
-        for column, fresh in zip(found, self.of(points[stale], lanes), strict=True):
-            column[stale] = fresh
+        fresh = self.of(points[stale], lanes)
+        found.metres[stale], found.pieces[stale], found.is_as_near[stale] = fresh
         return found
 
     def table(self, lanes: LanePieces, in_corner: bool = False) -> scipy.sparse.csr_array:
