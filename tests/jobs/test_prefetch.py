@@ -4,9 +4,10 @@
 """A standing order fetches the next part while its machine runs."""
 
 import pytest
-from tests.virtual_plant import RACK, ROTATES, Plant, step
+from tests.virtual_plant import RACK, ROTATES, Plant, step, write_plant
 
 from muster.core.types import Pose2D, TaskState, separation
+from muster.testing import VirtualTeam
 
 PRESS = Pose2D(4, -2)
 BLANKS = {'a': 'conveyor', 'b': 'bin'}
@@ -108,3 +109,11 @@ def test_each_part_is_pressed_once_after_trouble_with_a_fetched_part(tmp_path, t
             shop.run(10)
             shop.client.report_station('press', 'full')
         shop.press_the_rest()
+
+
+def test_a_part_that_the_simulation_supplies_stays_in_the_machine_until_it_is_taken_out(tmp_path):
+    with VirtualTeam(write_plant(tmp_path, 'a', stations={'press': {}})) as team:
+        steps = [step('pick', 'conveyor'), step('drop', 'press')]
+        order = team.client.submit_mission([*steps, step('pick', 'press'), step('drop', 'slot_1')])
+        done = order.wait(200)
+        assert (done.state, done.failures) == (TaskState.DONE, 0)

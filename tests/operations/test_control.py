@@ -249,3 +249,21 @@ def test_an_answered_robot_that_may_not_move_no_longer_waits_for_help(
     )
     team.client.perform(end, **arguments)
     team.run_until(team.client.help_requests, 5)
+
+
+def test_no_alert_is_raised_for_a_lane_that_has_opened_just_before_it_was_due(tmp_path):
+    def is_blamed():
+        return any(
+            x.operation == 'open_lane' for one in team.client.alerts() for x in one.remedies
+        )
+
+    with hall(tmp_path) as team:
+        team.client.close_lane('d', 'e')
+        team.client.pause()
+        team.client.submit('go_to', ['e'], robot='r1')
+        team.run(28)
+        assert not is_blamed()
+        team.client.open_lane('d', 'e')
+        for _ in range(16):
+            team.run(0.5)
+            assert not is_blamed()

@@ -274,6 +274,7 @@ class SimulatedRun(SeededRun):
         terrain.shows_neighbours, terrain.camera = team.has_neighbours, team.camera
         parcels, configs = terrain.parcels, team.configs.items()
         parcels.mishaps = Mishaps(team.handling, self.stream('handling'), self.bites)
+        parcels.steps_of = lambda x: task.spec.steps if (task := self.ledger.tasks.get(x)) else ()
         parcels.capacities = {name: capacity_of(one.profile.quantities) for name, one in configs}
         return terrain
 

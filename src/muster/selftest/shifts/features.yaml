@@ -492,3 +492,36 @@ slow loads:
     any:
       - {kind: carry_parcel, stops: [$a, $b], load_kind: glass}
       - {steps: [{kind: pick, stops: [$a]}, {kind: drop, stops: [$b]}], load_kind: glass}
+fed machine:  # Parts wait while the first is in the lathe.
+  is_drawn_apart: true
+  excludes: [going home]
+  robots: 3
+  share: 0.04
+  shows: [PART_PREFETCHED]
+  moment: prefetches
+  bays: {blanks: [west, source], lathe: [west, machine], finished: [west, slot]}
+  team:
+    coordination: {idle: forecast}
+    stations: {blanks: {capacity: 2}, lathe: {reported: true}, finished: {capacity: 50}}
+  shift: {open_tasks: 1, scenario: {machines: {lathe: {cycle_s: 25}}}}
+  events:
+    - at: 0
+      request: set_schedule
+      schedule:
+        name: turned_parts
+        whenever: blanks
+        spec:
+          kind: mission
+          steps:
+            - {kind: pick, stops: [{place: blanks}]}
+            - {kind: drop, stops: [{place: lathe}]}
+            - {kind: command, station: lathe, command: cycle, duration_s: 25}
+            - {kind: pick, stops: [{place: lathe}]}
+            - {kind: drop, stops: [{place: finished}]}
+    - {at: 1, request: report_station, name: blanks, state: ready, count: 2}
+    - {at: 90, request: report_station, name: blanks, state: ready, count: 2}
+    - any:
+        - null
+        - {at: 45, failure: {any: [process_kill, process_pause]}, robot: $robot, when: prefetches}
+        - {at: 45, failure: {any: [torque_loss, partition]}, robot: $robot, duration_s: 4, when: prefetches}
+        - {at: 45, request: estop, robot: $robot, when: prefetches}

@@ -63,6 +63,7 @@ class Moment(str, enum.Enum):
     CARRIES_IN_PAIR = 'carries in a pair'
     CARRIES_TO_GROUP = 'carries to a group'
     CHANGES_STATION = 'changes its station'
+    PREFETCHES = 'prefetches'
     IS_IN_LATER_STEP = 'is in a later step'
     IS_IN_LIFT = 'is in a lift'
     CHARGES = 'charges'
@@ -121,6 +122,7 @@ class Situation(str, enum.Enum):
     CORRIDOR_USED = 'a robot walks between the two halls'
     STATION_CHANGED = 'a robot turns to another station with its load'
     SOURCE_AWAITED = 'a robot waits at the source of a standing order'
+    PART_PREFETCHED = "a robot carries a machine's next part during its cycle"
 
 
 class Event(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):

@@ -69,6 +69,7 @@ def moments_of(robot: RobotId, truth: Truth) -> set[Moment]:
     task, stops = truth.tasks.get(body.work.task_id), body.work.spec.stops
     to_group = truth.holds(robot, Fact.LOADED) and any(stop.group for stop in stops)
     progress = task.progress if task and to_group else None
+    job = truth.ledger.job_records.get(body.work.task_id)
     moments = {
         Moment.WORKS: True,
         Moment.WALKS: is_walking,
@@ -77,6 +78,7 @@ def moments_of(robot: RobotId, truth: Truth) -> set[Moment]:
         Moment.CARRIES_IN_PAIR: bool(run.terrain.parcels.carriers_of(robot)),
         Moment.CARRIES_TO_GROUP: is_walking and progress is not None,
         Moment.CHANGES_STATION: bool(progress and (progress.is_outdated or progress.asked)),
+        Moment.PREFETCHES: bool(job and job.waits_at) and truth.holds(robot, Fact.LOADED),
         Moment.IS_IN_LATER_STEP: is_walking and body.work.spec.first_step > 0,
         Moment.IS_IN_LIFT: any(separation(body.pose, at) < IN_CABIN_M for at in cabins),
         Moment.CHARGES: is_charge(body.work) and not is_walking and not body.path,
@@ -175,6 +177,8 @@ class SituationWatch:
             first = self._goals.setdefault(step, goal.place)
             if goal.place != first and Moment.CHANGES_STATION in moments:
                 yield Situation.STATION_CHANGED
+        if Moment.PREFETCHES in moments:
+            yield Situation.PART_PREFETCHED
         order = truth.ledger.duty.idle_orders.get(name)
         if order and order.post and not body.work and not truth.holds(name, *DOWN):
             names = {one.schedule.whenever for one in truth.ledger.schedules.values()}

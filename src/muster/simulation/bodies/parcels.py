@@ -26,7 +26,7 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.ledger.hand_over.parts import MOST_REACH_M
 from muster.core.missions import DROP, PICK
-from muster.core.types import Pose2D, RobotId, TaskId, TaskSpec, separation
+from muster.core.types import Pose2D, RobotId, Step, TaskId, TaskSpec, separation
 from muster.runtime.files.robots.handling import FAILED_GRASPS, WRONG_GRASPS, Handling, Mishaps
 from muster.runtime.files.world_file import World, end_of
 
@@ -70,7 +70,8 @@ class Parcels:
     Parameters
     ----------
     spare : parcels of the world that are absent until a task needs one. Each then appears at the
-        task's first stop, and vanishes when it has been delivered. It is used again last.
+        task's first stop, and vanishes when it has been delivered, unless its mission picks it up
+        there later, as from a machine. It is used again last.
     """
 
     def __init__(self, world: World, now: Callable[[], float], spare: Sequence[str] = ()) -> None:
@@ -103,6 +104,10 @@ class Parcels:
         self._put_down: dict[RobotId, list[str]] = {}
         self._served: dict[tuple[TaskId, int, Pose2D], str] = {}
         self._delivering: set[RobotId] = set()
+        self.steps_of: Callable[[TaskId], Sequence[Step]] = lambda task_id: ()
+        """All steps of a mission. A body is given only one at a time."""
+        self._kept_for: dict[RobotId, tuple[TaskId, int, Pose2D]] = {}
+        """The later pick that is to find what each robot now delivers."""
         self._meant: dict[RobotId, str] = {}
         self._offers: dict[tuple[str, int], tuple[RobotId, float]] = {}
         """Hands that have closed at an end of a parcel for two, and when."""
@@ -198,6 +203,9 @@ class Parcels:
         self._put_down.pop(robot, None)  # what an earlier attempt dropped was not delivered
         delivers = spec.kind in DELIVERING and not start.task_id.startswith(LET_GO)
         (self._delivering.add if delivers else self._delivering.discard)(robot)
+        self._kept_for.pop(robot, None)
+        if delivers and self._supplied and (later := self._later_pick(start)):
+            self._kept_for[robot] = later
         if not (self._supplied and spec.kind in FETCHING and spec.stops):
             return spec
         given = json.loads(spec.parameters or '{}')
@@ -217,11 +225,28 @@ class Parcels:
         self._left_over[robot] = {*self.all_held_by(robot)} - {name}
         return replace(spec, parameters=json.dumps(given | {'parcel': name}))
 
+    def _later_pick(self, start: StartTask) -> tuple[TaskId, int, Pose2D] | None:
+        """Return the next step of a mission that fetches a load from where this one leaves it."""
+        steps, index = self.steps_of(start.task_id), start.spec.first_step
+        at = self.places.get(start.spec.stops[-1].place) if start.spec.stops else None
+        if at is None or index >= len(steps) or not steps[index].stops:
+            return None
+        goal = steps[index].stops[-1]
+        for number, step in enumerate(steps[index + 1 :], index + 1):
+            names = [one.group or one.place for one in step.stops[:1]]
+            if step.kind in FETCHING and names == [goal.group or goal.place]:
+                return start.task_id, number, at
+        return None
+
     def take_away(self, robot: RobotId) -> None:
         """Remove the spare parcel that a robot has just delivered, if it has."""
         left_over = self._left_over.pop(robot, ())
         for name in (one for one in self._put_down.pop(robot, ()) if one not in left_over):
-            if robot in self._delivering and name in self._supplied and not self.holders_of(name):
+            if robot in self._kept_for:
+                self._served[self._kept_for[robot]] = name
+            elif (
+                robot in self._delivering and name in self._supplied and not self.holders_of(name)
+            ):
                 self.poses.pop(name, None)
                 self._spare.insert(0, name)
 

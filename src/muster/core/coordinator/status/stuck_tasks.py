@@ -79,6 +79,10 @@ class _Cause:
     due_at: float
     seen_at: float
 
+    def is_due(self, now: float) -> bool:
+        """Whether it has lasted. One that was no longer seen by then may be over."""
+        return now >= self.due_at and self.seen_at >= self.due_at - PERIOD_S
+
 
 class StuckTasks:
     """Kept by the team's leader for one term."""
@@ -110,7 +114,7 @@ class StuckTasks:
                     self._look(task, config, ledger, robots, now, at)
             self._causes = {k: x for k, x in self._causes.items() if now - x.seen_at < LINGERS_S}
         self._causes = {k: x for k, x in self._causes.items() if not _is_over(x.line, robots)}
-        return [one.line for _, one in sorted(self._causes.items()) if now >= one.due_at]
+        return [one.line for _, one in sorted(self._causes.items()) if one.is_due(now)]
 
     def forget(self, kind: str) -> None:
         """Drop the causes with one kind of subject, so that their time counts anew."""
