@@ -88,6 +88,8 @@ class Terrain:
         self._people = Pedestrians(world, TICK_S)
         self.walkers = tuple(f'person_{number}' for number in range(len(world.people)))
         """The names of the world's own people."""
+        self.moves_by_hand: dict[RobotId, int] = {}
+        """How often people have carried each body."""
         self.people = dict(self._walker_poses())
         """Where everybody truly is, by name. A caller may add, move and remove its own."""
         self.people_sensor = PeopleSensor(world, people) if people else None

@@ -49,6 +49,7 @@ class RuleChecker(Checker):
         """How often a body was `caught` by an area, has `left` one, or has walked `slowly`."""
         self._world = run.terrain.world
         self._before: dict[RobotId, Pose2D] = {}
+        self._moves: dict[RobotId, int] = {}
         self._caught: set[tuple[RobotId, str]] = set()
         self._inside: set[tuple[RobotId, str]] = set()
         """The way out of one area may lead through the next."""
@@ -76,6 +77,7 @@ class RuleChecker(Checker):
             at, machine = body.pose, run.robots[robot].coordinator if robot in run.robots else None
             is_behind = sites and machine and machine.ledger.duty.sites != sites
             is_moved = separation(self._before.get(robot, at), at) > JUMP_M
+            is_moved |= self._moves.get(robot) != run.terrain.moves_by_hand.get(robot)
             if is_moved or is_behind or run.agenda.now < self._changed_at + NEWS_S:
                 self._before.pop(robot, None)
             for name, area in self._world.areas.items():
@@ -88,6 +90,7 @@ class RuleChecker(Checker):
             else:
                 self._judge_vehicle_closures(robot, at)
             self._before[robot] = at
+        self._moves = dict(run.terrain.moves_by_hand)
 
     def _judge_area(self, robot: RobotId, at: Pose2D, name: str, area: Area) -> None:
         """A body may be on a keep-out area only if it has been at it, or has held floor there,
