@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from muster.core.operations.table import operation_of
-from muster.core.types import Pose2D, Request, RequestId, RobotId, SetLane
+from muster.core.types import CloseLaneUntil, Pose2D, Request, RequestId, RobotId, SetLane
 from muster.simulation.simulated_run import SimulatedRun
 
 NEWS_S = 60.0
@@ -49,7 +49,9 @@ class Orders:
         """Take a request that was sent, perhaps not for the first time."""
         operation = operation_of(request).name
         subject = getattr(request, 'robot', '') or getattr(request, 'task_id', '')
-        subject = lane_name(request.a, request.b) if isinstance(request, SetLane) else subject
+        if isinstance(request, SetLane | CloseLaneUntil):
+            subject = lane_name(request.a, request.b)
+            operation = 'close_lane' if isinstance(request, CloseLaneUntil) else operation
         if request.request_id not in (sent := self._sent.setdefault((operation, subject), {})):
             sent[request.request_id] = ''
             self._unanswered[request.request_id] = operation, subject
