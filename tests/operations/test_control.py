@@ -261,7 +261,7 @@ def test_no_alert_is_raised_for_a_lane_that_has_opened_just_before_it_was_due(tm
         team.client.close_lane('d', 'e')
         team.client.pause()
         team.client.submit('go_to', ['e'], robot='r1')
-        team.run(28)
+        team.run(29)
         assert not is_blamed()
         team.client.open_lane('d', 'e')
         for _ in range(16):
