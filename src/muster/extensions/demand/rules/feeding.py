@@ -29,12 +29,12 @@ from muster.core.ledger.task import Task
 from muster.core.site.access import BLOCKED_M
 from muster.core.stations import OUT_OF_SERVICE, Reach, members_of
 from muster.core.traffic.spots import OFF_LANE_M
-from muster.core.types import Pose2D, TaskState
+from muster.core.types import Pose2D, TaskState, separation
 from muster.extensions.demand.rules.flows import Flows
 from muster.extensions.demand.rules.waiting_places import WaitingPlaces
 
-EARLY_S = 12.0
-"""[s] that a fetch takes beyond its walk from the source, with something to spare."""
+EARLY_S = 7.0
+"""[s] that a fetch takes beyond its walks, with something to spare."""
 MOST_TRIED = 40
 """Spots that are checked in one step."""
 TENDED_M = 2.0
@@ -52,8 +52,10 @@ class Feeding:
 
     def __init__(self, config: CoordinatorConfig, ledger: Ledger) -> None:
         self._config, self._ledger = config, ledger
-        self._running: dict[str, int] = {}
-        """The number of the command that each machine was last seen to run."""
+        self._running: dict[str, tuple[int, float]] = {}
+        """The number of the command that each machine was last seen to run, and since when. A
+        command's own age also has the time before it was sent."""
+        self._has_watched = False
         self._cycles_s: dict[tuple[str, str], float] = {}
         """How long each command of each machine took last."""
 
@@ -72,13 +74,15 @@ class Feeding:
         table = ClaimTable(ledger)
         for task in self._waiting_orders():
             left_s = {x: self._left_s(x, now) for x in machines_for(ledger, table, task)}
-            robot = self._spare_robot(task, workers) if left_s else None
-            for machine in sorted(left_s, key=left_s.__getitem__) if robot else ():
+            idle = self._spare_robots(task, workers) if left_s else []
+            for machine in sorted(left_s, key=left_s.__getitem__) if idle else ():
                 metres = self._sources(task, table, machine)
-                if not (robot and metres):
+                if not metres:
                     continue
                 sources = sorted(metres, key=metres.__getitem__)
-                if left_s[machine] > metres[sources[0]] / robot.motion.speed + EARLY_S:
+                source = self._config.roadmap.places[sources[0]]
+                walk_m = min(separation(x.pose, source) for x in idle) + metres[sources[0]]
+                if left_s[machine] > walk_m / idle[0].motion.speed + EARLY_S:
                     continue
                 flows = Flows(self._config.roadmap, walks())
                 if spot := self._spot(machine, sources[0], workers, places, flows):
@@ -104,10 +108,14 @@ class Feeding:
         for name, station in self._ledger.stations.items():
             if (command := station.command) is None:
                 continue
+            number, since = before.get(name, (None, now))
+            if number != command.number:
+                since = now if self._has_watched else now - command.age_s(now)
             if command.state == 'sent' and not command.is_abandoned:
-                self._running[name] = command.number
-            elif command.state == 'done' and before.get(name) == command.number:
-                self._cycles_s[name, command.name] = command.age_s(now)
+                self._running[name] = command.number, since
+            elif command.state == 'done' and number == command.number:
+                self._cycles_s[name, command.name] = now - since
+        self._has_watched = True
 
     def _left_s(self, machine: str, now: float) -> float:
         """Return how long a machine will still run; infinite if nothing says that it will end."""
@@ -116,7 +124,8 @@ class Feeding:
         if command is None or machine not in self._running or station.state in OUT_OF_SERVICE:
             return math.inf
         cycle_s = self._cycles_s.get((machine, command.name), command.duration_s)
-        return cycle_s - command.age_s(now) if command.age_s(now) < cycle_s else math.inf
+        run_s = now - self._running[machine][1]
+        return cycle_s - run_s if run_s < cycle_s else math.inf
 
     def _waiting_orders(self) -> Iterator[Task]:
         ledger = self._ledger
@@ -125,11 +134,11 @@ class Feeding:
             if entry is not None and entry.schedule.whenever and not task.spec.robot:
                 yield task
 
-    def _spare_robot(self, task: Task, workers: Sequence[Worker]) -> Worker | None:
-        """Return an idle robot for a task, unless tasks that have their stations need them all."""
+    def _spare_robots(self, task: Task, workers: Sequence[Worker]) -> list[Worker]:
+        """Return the idle robots for a task, unless tasks that have their stations need all."""
         config, ledger, spec = self._config, self._ledger, task.spec
         if config.tools and tools_for(spec, config.skills):
-            return None  # The robot might wait with the tool that unloads the machine.
+            return []  # The robot might wait with the tool that unloads the machine.
         kinds = {WALK, *(one.kind for one in spec.steps if one.is_skill)}
         idle = [
             one
@@ -141,7 +150,7 @@ class Feeding:
             ledger.tasks[task_id].state is TaskState.PENDING and not job.is_queued
             for task_id, job in ledger.job_records.active().items()
         )
-        return idle[0] if len(idle) > unattended else None
+        return idle if len(idle) > unattended else []
 
     def _sources(self, task: Task, table: ClaimTable, machine: str) -> dict[str, float]:
         """Return the walk [m] to a machine from each source that has a load for a task."""
