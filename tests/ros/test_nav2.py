@@ -327,7 +327,8 @@ def test_what_keeps_nav2_from_driving_is_told(
     stage.until(lambda: stage.speed == 0.4)
     stage.navigator.goals[-1].end(GoalStatus.STATUS_ABORTED, 'no path to the goal')
     why = '(3.0, 1.0): Nav2 gave up: no path to the goal'
-    assert stage.end(4) == SkillEnded('t', 4, Outcome.TASK_FAILED, why, help_cause='stuck')
+    end = SkillEnded('t', 4, Outcome.TASK_FAILED, why, help_cause='stuck', failure='no_way')
+    assert stage.end(4) == end
 
 
 def at(kind: str, place: str) -> TaskSpec:

@@ -250,7 +250,9 @@ def test_what_cannot_be_performed_is_never_begun(
     stage.start(kind=kind, parameters=parameters)
     stage.until(lambda: stage.ends)
     is_impossible = parameters == 'impossible'
-    assert stage.ends == [SkillEnded('t', 1, Outcome.TASK_FAILED, detail, is_impossible)]
+    failure = {'': '', 'impossible': 'not_possible', 'unforeseen': 'skill_broke'}[parameters]
+    end = SkillEnded('t', 1, Outcome.TASK_FAILED, detail, is_impossible, failure=failure)
+    assert stage.ends == [end]
     assert stage.kinds() == []
 
 
@@ -284,7 +286,9 @@ def test_a_robot_that_falls_is_unfit_and_leaves_its_task(stage: Stage) -> None:
     stage.is_fallen = True
     stage.until(lambda: stage.ends)
     assert stage.ends == [
-        SkillEnded('t', 1, Outcome.ROBOT_FAILED, 'fell while walking', help_cause='fallen')
+        SkillEnded(
+            't', 1, Outcome.ROBOT_FAILED, 'fell while walking', help_cause='fallen', failure='fell'
+        )
     ]
     assert stage.skills.report().unfit_reason == 'fallen'
     assert stage.skills.report().pose == Pose2D(0.0, 0.0, 0.0)
