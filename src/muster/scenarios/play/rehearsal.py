@@ -224,7 +224,7 @@ class Rehearsal:
         self._run.bites['robots moved by hand'] += 1
         pose = Pose2D(pose.x, pose.y, pose.yaw, pose.level or body.pose.level)
         self.record.taken_from[robot] = [*self.record.taken_from.get(robot, ()), body.pose]
-        self._run.terrain.moves_by_hand[robot] = len(self.record.taken_from[robot])
+        self._run.terrain.moves_by_hand[robot] += 1
         self._run.traffic.appears(robot, pose)
         body.carried_to(pose)
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Protocol
 
@@ -88,7 +89,7 @@ class Terrain:
         self._people = Pedestrians(world, TICK_S)
         self.walkers = tuple(f'person_{number}' for number in range(len(world.people)))
         """The names of the world's own people."""
-        self.moves_by_hand: dict[RobotId, int] = {}
+        self.moves_by_hand: Counter[RobotId] = Counter()
         """How often people have carried each body."""
         self.people = dict(self._walker_poses())
         """Where everybody truly is, by name. A caller may add, move and remove its own."""
