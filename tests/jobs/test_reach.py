@@ -71,6 +71,14 @@ def test_the_robot_of_a_mission_stands_clear_by_itself(tmp_path, squads):
         assert plant.place_of('part') == 'slot_1'
 
 
+@pytest.mark.parametrize('squads', SQUADS)
+def test_the_timeout_of_a_command_does_not_count_the_wait_for_its_robot(tmp_path, squads):
+    with shop(tmp_path, squads, reach_m=5) as plant:
+        order = plant.client.submit_mission([step('go_to', 'press'), CYCLE | {'timeout_s': 4}])
+        run_cycle(plant, 3)
+        plant.finish(order)
+
+
 @pytest.mark.parametrize('reach_m', [2.5, 5])
 def test_a_station_states_its_reach_and_idle_robots_leave_it(tmp_path, reach_m):
     with shop(tmp_path, reach_m=reach_m) as plant:

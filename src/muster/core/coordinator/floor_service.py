@@ -434,7 +434,7 @@ class FloorService:
         if top is None or controller is None:
             return
         if not top.is_under_way(PROPOSAL):
-            self._repeat_refused(top, controller)
+            self._repeat_refused(top, controller, team_now)
         if top.is_under_way(PROPOSAL):
             self.due = min(self.due, now + 0.02)
             return
@@ -472,7 +472,7 @@ class FloorService:
             for alert in self.progress.tick(config, ledger, at, of_radio, has_broker):
                 self._warn(alert)
             controller.note_stalls(monitor.stuck, monitor.deadlocked)
-            if entry := floor_entry(holds, controller, ledger):
+            if entry := floor_entry(holds, controller, ledger, team_now):
                 self._proposed = holds
                 top.propose(PROPOSAL, entry, concerns_followers=bool(entry.in_reach))
                 self.due = min(self.due, now + 0.02)
@@ -480,7 +480,7 @@ class FloorService:
                 self._answer(controller, top, now)
         self.due = min(self.due, self._round_at)
 
-    def _repeat_refused(self, top: Replica, controller: TrafficController) -> None:
+    def _repeat_refused(self, top: Replica, controller: TrafficController, at: float) -> None:
         """A leader that is handing over appends nothing. Its grants must wait all the same."""
         floor = top.ledger.floor
         self._proposed = {
@@ -491,7 +491,7 @@ class FloorService:
             and top.ledger.may_hold_floor(robot)
             and (robot not in floor or floor[robot].number < hold.number)
         }
-        if self._proposed and (entry := floor_entry(self._proposed, controller, top.ledger)):
+        if self._proposed and (entry := floor_entry(self._proposed, controller, top.ledger, at)):
             top.propose(PROPOSAL, entry, concerns_followers=bool(entry.in_reach))
 
     def _is_gone(self, robot: RobotId, top: Replica, controller: TrafficController) -> bool:

@@ -400,6 +400,8 @@ class SetFloor(msgspec.Struct, frozen=True, tag='floor'):
     holds: dict[RobotId, Hold]
     in_reach: dict[str, tuple[RobotId, ...]] | msgspec.UnsetType = msgspec.UNSET
     """The changes of `Station.in_reach`, with these grants included."""
+    at: float | msgspec.UnsetType = msgspec.UNSET
+    """Only with `in_reach`, which may let a station's command be issued."""
 
 
 class SetVehicle(msgspec.Struct, frozen=True, tag='vehicle'):

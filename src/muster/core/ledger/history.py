@@ -70,13 +70,13 @@ class HistoryRecorder:
 
 
 def _events_of(ledger: LedgerState, result: Applied) -> tuple[Event, ...]:
-    events = []
+    events, at = [], getattr(result.command, 'at', None)
     for place, change in enumerate(result.changes):
         task = ledger.tasks.get(change.task_id)
         event = Event(
             id=f'{result.entry}.{place}',
             kind=change.kind,
-            at=getattr(result.command, 'at', None),
+            at=None if at is msgspec.UNSET else at,
             task_id=change.task_id,
             state=task.state.name if task else '',
             labels=task.spec.labels if task else {},

@@ -128,7 +128,7 @@ class Ledger(LedgerState):
         if self.changed_jobs or self.needs_job_review or self.loads.has_moves:
             result = with_jobs(self, result)
         if self.vehicles:
-            result = with_meetings(self, result, getattr(command, 'at', 0.0))
+            result = with_meetings(self, result, getattr(command, 'at', 0.0) or 0.0)
         if self.schedules:
             schedules.note_ends(self, result)
         result = missions.with_cleanups(self, result)

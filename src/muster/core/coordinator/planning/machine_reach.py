@@ -7,8 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from msgspec import UNSET
-
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.fences import Fence
 from muster.core.floor.graph import FloorGraph
@@ -31,9 +29,11 @@ def fences_of(ledger: Ledger, graph: FloorGraph, places: Mapping[str, Pose2D]) -
 
 
 def floor_entry(
-    holds: dict[RobotId, Hold], controller: TrafficController, ledger: Ledger
+    holds: dict[RobotId, Hold], controller: TrafficController, ledger: Ledger, at: float
 ) -> SetFloor | None:
     """Return the entry that records some grants, and who is within a machine's reach with them."""
     found = ((k, x) for k, x in controller.in_reach().items() if k in ledger.stations)
     changed = {name: robots for name, robots in found if robots != ledger.stations[name].in_reach}
-    return SetFloor(holds, changed or UNSET) if holds or changed else None
+    if changed:
+        return SetFloor(holds, changed, at)
+    return SetFloor(holds) if holds else None
