@@ -18,6 +18,7 @@ from rclpy.serialization import serialize_message
 
 from muster.core.coordinator.base.views import ResourceView
 from muster.core.types import Pose2D
+from muster.core.waits import Wait, WaitKind
 from muster.dashboard.recorder import ROBOT_POSE, battery_of, pose_data
 from muster.dashboard.recording.channel import Channel
 from muster.dashboard.recording.history import Historian
@@ -26,6 +27,7 @@ from muster.dashboard.report.page import page
 from muster.dashboard.report.traffic import traffic_of
 from muster.dashboard.server.traffic_file import TrafficFile
 from muster.dashboard.traffic.meter import TrafficMeter
+from muster.dashboard.traffic.old_activities import with_wait
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
 from muster.invariants.record import LedgerTask, Record
@@ -73,10 +75,10 @@ def status(**fields):
 
 
 def measured(statuses):
-    """One robot sends these, a second apart."""
+    """A recording has these of one robot, a second apart."""
     meter = TrafficMeter(SITE, TASKS.get, is_rolling=False)
     for second, one in enumerate(statuses):
-        meter.add_status('r', one, second, second)
+        meter.add_status('r', with_wait(one), second, second)
     return meter.summary()
 
 
@@ -96,9 +98,6 @@ IDLE = {'task_id': '', 'activity': ''}
         ({'wait': {'kind': 'of_a_later_release'}}, 'other'),
         ({'wait': ['damaged']}, 'other'),
         ({'wait': {'kind': 'pause'}}, None),
-        # A skill that was written for 0.3.0 has only its words.
-        ({'wait': None, 'activity': 'waiting for gate'}, 'door'),
-        ({'wait': None, 'activity': 'walking to a'}, 'blocked'),
         # Releases up to 0.3.0 recorded no `wait`.
         ({'activity': 'waiting for an aisle'}, 'aisle'),
         ({'activity': f'waiting for {ZONE}'}, 'zone'),
@@ -136,6 +135,14 @@ def test_ten_seconds_of_standing_have_one_cause(fields, cause):
     assert traffic.waited_share == (1 if cause else 0)
 
 
+@pytest.mark.parametrize('words', ['fetching coffee', 'waiting for the kettle'])
+def test_the_words_of_a_live_skill_are_no_wait(words):
+    meter = TrafficMeter(SITE, TASKS.get, is_rolling=True)
+    for second in range(11):
+        meter.add_status('r', status(activity=words), second, second)
+    assert not meter.summary().causes
+
+
 def test_walking_turning_and_short_stops_are_not_waiting_but_swaying_is():
     assert not measured(status(x=0.15 * i) for i in range(20)).causes
     assert not measured(status(yaw=0.4 * i) for i in range(20)).causes
@@ -155,7 +162,7 @@ def test_silence_and_clock_jumps_add_no_time_and_a_task_counts_once():
     meter = TrafficMeter(SITE, TASKS.get, is_rolling=False)
     for at, steady in ((500, 0), (560, 60), (0, 71), (1.7e9, 82)):
         for second in range(11):
-            meter.add_status('r', status(), at + second, steady + second)
+            meter.add_status('r', status(wait={'kind': 'floor'}), at + second, steady + second)
         meter.add_done('t', 'r')
     traffic = meter.summary()
     assert (traffic.span_s, traffic.waited_s, traffic.tasks_per_hour) == (40, 40, 90)
@@ -169,7 +176,9 @@ def test_memory_stops_growing(is_rolling, hours, monkeypatch):
     meter = TrafficMeter(None, TASKS.get, is_rolling=is_rolling)
     sizes = {}
     for step in range(16 * 360 + 1):
-        meter.add_status('r', status(x=step, activity=f'waiting for {step}'), 10 * step, step)
+        meter.add_status(
+            'r', with_wait(status(x=step, activity=f'waiting for {step}')), 10 * step, step
+        )
         if step:
             meter.add_done(f't{step}', 'r')
         if step in (4 * 360, 16 * 360):
@@ -188,8 +197,8 @@ def test_the_page_and_the_report_agree_on_every_level():
     document = TeamDocument(lambda name: Floor(TEAM, SITE))
     history = []
     for second in range(21):
-        team.change('g1_1', pose=Pose2D(1, 6, 0), activity=f'waiting for {ZONE}')
-        team.change('g1_2', pose=Pose2D(9, 1, 0, 'top'), activity='waiting for east')
+        team.change('g1_1', pose=Pose2D(1, 6, 0), wait=Wait(WaitKind.OTHER, ZONE))
+        team.change('g1_2', pose=Pose2D(9, 1, 0, 'top'), wait=Wait(WaitKind.LIFT, 'east'))
         if second == 5:
             team.say('task_done', task_id='t', subject='g1_2')
             history.append(team.records.pop())

@@ -6,6 +6,7 @@
 import pytest
 
 from muster.core.types import Pose2D
+from muster.core.waits import Wait, WaitKind
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
 
@@ -43,13 +44,13 @@ def test_the_tab_shows_throughput_causes_and_each_levels_heat(page, stage):  # n
     page.keyboard.press('5')
     tab = page.locator('.traffic')
     expect(tab).to_contain_text('No robot has waited.')
-    team.change('g1_1', pose=Pose2D(3.1, 6.1, 0), activity=f'waiting for {ZONE}')
-    team.change('g1_2', pose=Pose2D(8.1, 3.1, 0, 'top'), activity='waiting for an aisle')
+    team.change('g1_1', pose=Pose2D(3.1, 6.1, 0), wait=Wait(WaitKind.OTHER, ZONE))
+    team.change('g1_2', pose=Pose2D(8.1, 3.1, 0, 'top'), wait=Wait(WaitKind.TURN))
     team.say('task_done', task_id='t', subject='g1_1')
     document.hear(team.records.pop())
     run(20)
     for robot in team.robots:
-        team.change(robot, pose=Pose2D(11, 7, 0), activity='')
+        team.change(robot, pose=Pose2D(11, 7, 0), wait=None)
     run(14)
     expect(tab).to_contain_text('100 tasks per hour')
     expect(tab.locator('.wait-row', has_text=ZONE)).to_contain_text('20 s')

@@ -30,6 +30,7 @@ pytestmark = [
 ]
 expect = playwright.expect
 PATIENCE_MS = 90_000
+QUEUED_S = 40
 SCREENS = {
     'desktop': {'viewport': {'width': 1280, 'height': 800}},
     'phone': {'viewport': {'width': 390, 'height': 720}, 'has_touch': True, 'is_mobile': True},
@@ -154,6 +155,10 @@ def test_banners_say_what_is_known_while_robots_and_radio_fail(desk):
 
     team.restore_power('r2')
     desk.shows('stop', 'evacuation', picture='dead_robot')
+    for page in pages:
+        lost = page.locator('.alert', has_text='r1 is')
+        lost.scroll_into_view_if_needed()
+        expect(lost).to_be_in_viewport(ratio=0.9)
     desk.ask(type='clear_floor', robot='r1')
     for page in pages:
         expect(page.locator('.banner.unconfirmed')).to_have_count(0)
@@ -220,11 +225,34 @@ def test_actions_sessions_and_figures_tell_the_truth(desk):
     expect(phone.locator('#who')).to_have_text('Sign in')
 
     expect(desktop.locator('body')).to_have_attribute('data-link', 'live')
-    open_tab(desktop, 'traffic')
-    expect(desktop.locator('#views')).to_contain_text('1 done in')
-    expect(desktop.locator('#who')).to_have_text('ann')
+    desk.pages['phone'] = desk.open(desk.token('ann'), 'phone')
+    for page in desk.pages.values():
+        open_tab(page, 'traffic')
+        expect(page.locator('#views')).to_contain_text('1 done in')
+        expect(page.locator('#who')).to_have_text('ann')
+    desk.shows('stop', picture='traffic')
     desk.command('operators', 'remove', 'ann')
-    expect(desktop.locator('#who')).to_have_text('Sign in')
+    for page in desk.pages.values():
+        expect(page.locator('#who')).to_have_text('Sign in')
+
+
+def test_the_history_counts_no_queued_time_as_use_of_a_robot(desk):
+    start = desk.pages['desktop'].evaluate('Date.now() / 1000') + QUEUED_S
+    spec = {'kind': 'go_to', 'stops': [{'place': 'b'}], 'earliest_start_s': start}
+    task = desk.ask(type='submit', spec=spec | {'robot': 'r1'})
+    for page in desk.pages.values():
+        expect(page.locator('.task-row', has_text=task[-4:])).to_contain_text('r1')
+    for page in desk.pages.values():
+        expect(page.locator('.chip', has_text='Done').locator('b')).to_have_text('1')
+        open_tab(page, 'history')
+        bar = page.locator('.robot-time', has_text='r1')
+        expect(bar.locator('.at-walking_empty')).to_be_attached()
+        shares = bar.locator('i').evaluate_all(
+            'parts => Object.fromEntries(parts.map(x => [x.className, +x.style.flexGrow]))'
+        )
+        used = sum(shares.get(f'at-{x}', 0) for x in ('walking_empty', 'handling', 'waiting'))
+        assert used < shares['at-idle'] / 2
+    desk.shows(picture='history')
 
 
 def test_a_schedule_that_the_page_has_changed_runs_on_the_real_clock(desk):

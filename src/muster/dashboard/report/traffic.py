@@ -19,6 +19,7 @@ from muster.dashboard.paths import MARGIN_M, draw_world
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.recording.spool import spooled_ledger
 from muster.dashboard.traffic.meter import TrafficMeter
+from muster.dashboard.traffic.old_activities import with_wait
 from muster.dashboard.traffic.summary import Traffic
 from muster.invariants import History
 from muster.invariants.record import RUN_READY
@@ -34,7 +35,7 @@ def traffic_of(history: History, world: World | None) -> Traffic:
     ready = next((index for index, one in enumerate(history) if one.kind == RUN_READY), 0)
     for record in itertools.islice(history, ready, None):
         if record.kind == ROBOT_POSE:
-            meter.add_status(record.subject, record.data, record.at, record.steady)
+            meter.add_status(record.subject, with_wait(record.data), record.at, record.steady)
         elif record.kind == 'task_done':
             meter.add_done(record.task_id, record.subject)
     return meter.summary()

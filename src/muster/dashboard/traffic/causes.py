@@ -15,13 +15,14 @@ from muster.core.coordinator.base.views import ResourceView
 from muster.core.ledger.state import DOCK, TOOL, ZONE
 from muster.core.types import RobotId, TaskId
 from muster.core.waits import Wait, WaitKind
-from muster.dashboard.traffic.old_activities import TOWARDS_ZONE, WALKING, old_wait
 from muster.invariants.record import LedgerTask
 from muster.runtime.files.world_file import World
 
 Queues = dict[RobotId, dict[str, str]]
 """For each robot, the name of the resource that it is queued for, by kind of resource."""
 TaskLookup = Callable[[TaskId], LedgerTask | None]
+IS_WALKING = 'is_walking'
+"""Marks a status of a robot that walks, in a recording from which waits may be missing."""
 
 
 class Cause(Enum):
@@ -100,15 +101,12 @@ class Classifier:
         if not status.get('is_fit', True):
             return None
         queued = status.get('queued_for', {})
-        activity = status.get('activity', '')
-        if wait := wait_in(status) or old_wait(activity):
+        if wait := wait_in(status):
             return None if wait.kind in _ORDERED else self._stated(wait, queued)
         if status.get('task_id'):
             if ZONE in queued:
                 return Waiting(self._kind_of(queued[ZONE]) or Cause.ZONE, queued[ZONE])
-            if activity.startswith(TOWARDS_ZONE):
-                return Waiting(Cause.ZONE)
-            return Waiting(Cause.BLOCKED) if activity.startswith(WALKING) else None
+            return Waiting(Cause.BLOCKED) if status.get(IS_WALKING) else None
         for kind, cause in ((DOCK, Cause.DOCK), (TOOL, Cause.TOOL)):
             if kind in queued:
                 return Waiting(cause, queued[kind])
