@@ -62,6 +62,8 @@ CLAIMS = {
 """An incident with such a cause is false unless one of these holds of its subject."""
 OF_THE_POSE = ('pose_doubted', 'off_roadmap', 'drifted')
 """These stand for a displacement if there was one, even if the robot was also switched off."""
+OF_A_DEFECT = ('unfit', 'sensor_failed', 'source_silent')
+"""These stand for a defect if there is one, even if the robot is also stopped or has fallen."""
 _OF_THE_TEAM = {
     causes.PAUSE: 'team_paused',
     causes.EVACUATION: 'evacuating',
@@ -105,6 +107,9 @@ class JudgedShift(ShiftRun):
         self._newest: dict[Key, Cause] = {}
         self._shown: dict[str, Cause | None] = {}
         self._people: dict[str, Pose2D] = {}
+        self._away: set[str] = set()
+        self._moved_at: dict[str, float] = {}
+        """When each robot was last carried off the floor, or back."""
         self._heard_at: dict[Key, float] = {}
         """When the team heard of each state that needs a banner; nan once that has been shown."""
         self.team.agenda.after(LOOK_S, self._look_at_banners)
@@ -125,6 +130,7 @@ class JudgedShift(ShiftRun):
 
     def _tick(self) -> None:
         super()._tick()
+        self._end_causes_of_carried_robots()
         for key in self._true_causes():
             cause = self._note(key, 2 * PERIOD_S)
             cause.due_s = cause.due_s + PERIOD_S if self._can_be_told(key) else 0.0
@@ -140,9 +146,17 @@ class JudgedShift(ShiftRun):
             for other in self._also_told_by(one):
                 other.shown = other.shown or [text]
 
+    def _end_causes_of_carried_robots(self) -> None:
+        """Carrying a robot off the floor settles its incidents. Its absence is a new cause, and
+        so is any trouble with which a person brings it back."""
+        away = {x for x in self._truth.bodies if self._truth.holds(x, Fact.OFF_THE_FLOOR)}
+        self._moved_at |= dict.fromkeys(away ^ self._away, self._truth.now)
+        self._away = away
+
     def _note(self, key: Key, gap_s: float) -> Cause:
         now, cause = self._truth.now, self._newest.get(key)
-        if cause is None or now - cause.seen_at > gap_s:
+        is_settled = cause is not None and cause.began < self._moved_at.get(key[1], -math.inf)
+        if cause is None or is_settled or now - cause.seen_at > gap_s:
             cause = self._newest[key] = Cause(key, now, now)
             self._all.append(cause)
         cause.seen_at = now
@@ -206,7 +220,7 @@ class JudgedShift(ShiftRun):
             )
         if incident.cause == 'battery_low':  # No stop, fall or dismissal empties a battery.
             return self._note(('battery', subject), UNSEEN_S)
-        if incident.cause == 'unfit' and (defect := self._recent('defective', subject)):
+        if incident.cause in OF_A_DEFECT and (defect := self._recent('defective', subject)):
             return defect  # It may also have been cut off lately, which makes nobody unfit.
         if incident.cause in OF_THE_POSE and (moved := self._recent('displaced', subject)):
             return moved
