@@ -104,6 +104,9 @@ class Operator:
                     self._crew.tow_home(name)
             if code == DEAD_SPOT:
                 self._crew.mend_coverage(names)
+            elif code == 'clock_differs':
+                own = self._run.robots[robot]
+                own.set_wall_clock(self._run.node_time - own.wall_s)
             elif code == 'battery_low':
                 self._swap_battery(robot)
             elif code == STATION_BLOCKED:
