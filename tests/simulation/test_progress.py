@@ -387,6 +387,17 @@ def test_a_skill_that_hangs_is_named_but_long_work_and_its_queue_are_no_trouble(
         assert not alerts(team)
 
 
+def test_a_skill_that_hangs_is_still_named_in_the_next_attempt(tmp_path):
+    with rooms(tmp_path, skills={'ask': Hangs}) as team:
+        hung = team.client.submit('ask', ['west'], robot='r1')
+        until_alert(team, 'robot_stuck', 60)
+        team.client.take_back(hung.id)
+        team.run(3)
+        assert team.client.task(hung.id).attempt == 2
+        assert team.client.status().robots['r1'].wait.kind is WaitKind.SKILL
+        hung.cancel()
+
+
 def test_robots_queue_for_a_slow_lift_without_an_alert_or_a_second_attempt(tmp_path):
     lifts = {'lift': {'places': ('cabin_low', 'cabin_high'), 'wait_s': 200}}
     world = tower(lifts=lifts).model_dump(mode='json', exclude_defaults=True)

@@ -275,6 +275,8 @@ class Parcels:
             return False
         if not self.mishaps.handling.wrong_grasps:
             near = [one for one in near if one[1] == self._meant.get(robot)] or near
+        if any(name == aim and not side for _, name, side in near):  # No end is taken for it.
+            near = [one for one in near if not one[2]]
         _, name, side = min(near)
         if side and not held:
             self._take_end(robot, here, name, side)

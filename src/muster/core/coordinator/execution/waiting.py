@@ -58,8 +58,8 @@ class Waiting:
         """Why the last attempt at each open errand has failed."""
         self._headway = Headway()
         self._in_task = Headway(counts_aims=False)
-        """For this one, neither a new goal nor the next attempt after a failure is progress. It
-        only names the skill as a cause, and ends no work."""
+        """For this one, neither a new goal nor the next attempt is progress, and only time at work
+        counts. It only names the skill as a cause, and ends no work."""
         self._task_id = ''
         self._goals: Strip | None = None
         self._goal: object = None
@@ -80,8 +80,10 @@ class Waiting:
         """Update `wait`, given why the body must stand."""
         if now.work - self._ticked_at > STALL_S:
             self._runs_since = now.work
-        running, self._ticked_at = self._state.running, now.work
+        running, passed_s = self._state.running, now.work - self._ticked_at
+        self._ticked_at = now.work
         if running is None:
+            self._in_task.since += passed_s
             errands = self._errands() if self._state.report.is_fit else {}
             held_up = self._between_attempts(errands) if errands or self._failed else None
             held_up = (self.body.wait if self.body.whereabouts.is_retreating else None) or held_up
@@ -103,7 +105,7 @@ class Waiting:
     def ended(self, running: Running, outcome: Outcome, detail: str) -> None:
         """Keep the cause of a failed errand, because no task will show it."""
         self._failed.pop(running.errand, None)
-        if running.errand is not None or outcome is not Outcome.TASK_FAILED:
+        if running.errand is not None or outcome is Outcome.SUCCEEDED:
             self._in_task.since = math.inf
         if running.errand is not None and outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED):
             wait = self.wait
