@@ -95,6 +95,7 @@ ONCE_FAILED_WITH_ORDERS = {
     22178: 'a squad kept a load for a cancelled task, although an operator had freed it',
     22752: 'a checker counted the time without radio against a robot that had work again',
     22926: 'a delivery whose load lay at its goal was taken to have emptied its first stop',
+    23379: 'a restarted robot shed a load that it had fetched from elsewhere into a full station',
 }
 
 

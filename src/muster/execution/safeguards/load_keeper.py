@@ -171,6 +171,8 @@ class LoadKeeper:
             return step
         is_closed = self.stations.closed_for_release(view)
         is_misplaced = is_in_lift or is_closed or not self._is_clear(view)
+        if step.grip is False and step.path and is_closed and not is_owed:
+            step = replace(step, grip=None)  # A walk sheds what it holds only where that may lie.
         if not (is_owed or step.grip is False):
             if execution is None and self._stays_closed(view):  # A stop has ended its mission.
                 self.tracker.keep(view)

@@ -13,11 +13,14 @@ from msgspec.structs import replace
 from muster.core.coordinator.base.effects import RuleHands
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.ledger.features import BASELINE
+from muster.core.ledger.jobs.visits import load_of
+from muster.core.ledger.loads.access import where_lying
 from muster.core.ledger.loads.table import Location
+from muster.core.ledger.task import Task
 from muster.core.load_kinds import speeds_after_steps
 from muster.core.loads import CARRY, LIES_AT_M, PICK, TO_ROBOT, UNNAMED
 from muster.core.stations import members_of, steps_of
-from muster.core.types import Cargo, HiddenLoads, TaskId, TaskSpec, TaskState, separation
+from muster.core.types import Cargo, HiddenLoads, Stop, TaskId, TaskSpec, TaskState, separation
 
 
 class HandRules:
@@ -102,16 +105,21 @@ class HandRules:
             begun, key=lambda one: (me not in (one.cut_off or ()), -one.awarded_at)
         ):
             index = task.progress.step if task.progress is not None else 0
-            for step in steps_of(task.spec)[index : index + 1]:
-                at = roadmap.pose_of(step.stops[0]) if step.stops else None
-                if step.kind in (PICK, CARRY) and at and separation(at, here) < 2 * LIES_AT_M:
+            for source, name in self._sources(task, index):
+                if (at := roadmap.pose_of(source)) and separation(at, here) < 2 * LIES_AT_M:
                     attempt = (task.cut_off or {}).get(me, task.attempt - task.is_held)
-                    name = self._container_at(step.stops[0].place) or f'{UNNAMED} of {task.id}'
-                    yield (
-                        task.id,
-                        Cargo(name, '', attempt, step.stops[0], step=index, is_kept=True),
-                    )
+                    yield task.id, Cargo(name, '', attempt, source, step=index, is_kept=True)
                     return
+
+    def _sources(self, task: Task, index: int) -> Iterator[tuple[Stop, str]]:
+        """Yield each place from which a step may take a load, with that load's name."""
+        for step in steps_of(task.spec)[index : index + 1]:
+            if step.kind in (PICK, CARRY) and step.stops:
+                stop, name = step.stops[0], load_of(task, index)
+                yield stop, self._container_at(stop.place) or f'{UNNAMED} of {task.id}'
+                row = self._state.replica.ledger.loads.outermost(name)
+                if row is not None and (source := where_lying(row)):
+                    yield source, name
 
     def _container_at(self, place: str) -> str:
         """Return the load with contents that the table has at a place, or nothing."""

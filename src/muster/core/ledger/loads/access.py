@@ -75,7 +75,7 @@ def _containers(state: LedgerState, step: Step, own: str) -> dict[str, Stop | No
     for name in sorted(table.filled.union(found)):
         if (row := table.rows.get(name)) is None or row.location in Location.OFF_SITE:
             continue
-        found[name] = _where(row)
+        found[name] = where_lying(row)
         if row.holder in places or row.location == Location.ROBOT:
             near.add(name)
     station = state.stations.get(step.stops[-1].place) if own else None
@@ -85,7 +85,8 @@ def _containers(state: LedgerState, step: Step, own: str) -> dict[str, Stop | No
     return {name: found[name] for name in names[:MOST_CONTAINERS]}
 
 
-def _where(row: LoadRow) -> Stop | None:
+def where_lying(row: LoadRow) -> Stop | None:
+    """Return where a load lies; None unless that is at a place or in a station."""
     if row.location not in (Location.PLACE, Location.STATION):
         return None
     at = row.report.at if in_words(row.report) == row.holder else None
