@@ -10,6 +10,7 @@ import pytest
 from click.testing import CliRunner
 from tests.dashboard.known_team import known
 from tests.dashboard.test_tables import robot
+from tests.virtual_plant import Plant
 
 from muster.api.notices import STEADY_LOOKS, Conditions, Look
 from muster.api.pager import Pager
@@ -425,3 +426,19 @@ def test_a_team_has_no_leader_until_one_is_heard_even_if_the_last_robot_is_switc
     assert shown[1].is_stale
     state.hear_team(team(), 21.0)
     assert incidents_of(state) == ()
+
+
+def test_a_stopped_robot_that_is_lost_stays_unevacuated_and_its_silence_begins_then(tmp_path):
+    with Plant(tmp_path, 'aaa') as plant:
+        plant.client.evacuate()
+        plant.run(0.5)
+        plant.client.estop()
+        plant.run(15)
+        lost_at, starts = plant.now, set()
+        plant.switch_off('r3')
+        for _ in range(20):
+            plant.run(1)
+            alerts = plant.client.alerts()
+            assert 'evacuation_incomplete:r3' in {one.id for one in alerts}
+            starts.update(x.since for x in plant.client.incidents() if x.id == 'silent:r3')
+        assert lost_at <= min(starts - {0.0}) < lost_at + 15

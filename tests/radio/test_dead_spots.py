@@ -111,6 +111,22 @@ def test_cleared_floor_stays_held_while_its_robot_may_retreat(tmp_path):
         assert 'r1' not in team.simulation.ledger.floor
 
 
+def test_nobody_is_asked_to_clear_a_floor_a_second_time(tmp_path):
+    def offered():
+        remedies = (x for one in team.client.incidents() for x in one.remedies)
+        return any(one.operation == 'clear_floor' for one in remedies)
+
+    with Site(tmp_path, is_dead=in_band, retreat_m=10) as team:
+        walk_in(team)
+        team.cut_power('r1')
+        team.run_until(offered)
+        team.move('r1', (17, 5))
+        team.client.clear_floor('r1')
+        team.run(2)
+        assert 'r1' in team.simulation.ledger.floor
+        assert not offered()
+
+
 def test_the_checker_knows_where_a_robot_fell_silent_that_was_carried_off_at_once(tmp_path):
     with Site(tmp_path) as team:
         team.simulation.shared.network.out_of_reach.clear()  # It makes all robots count as absent.

@@ -65,6 +65,7 @@ _STATED = {
 """The cause of an incident, by the condition that an alert ascribes to a robot."""
 _NOT_REPORTED = ('robot_stuck', 'left_team')
 """No report of a robot or its leader contradicts these."""
+_SAYS_SILENT = ('', 'silent', 'off_the_floor')
 _OPERATIONS = {
     FALLEN: 'get_up',
     'stopped': 'release_estop',
@@ -401,7 +402,9 @@ def _incident(
         step, remedies = SILENT_AFTER_FALL, (remedy_for('clear_floor', subject),)
     if returns:
         step, remedies = _after_return(step, remedies, returns, state)
-    starts = [*(one.since for one in alerts), *(one.since for one in episodes)]
+    # An alert may still tell of the state in which a robot was before it fell silent.
+    since = (x.since for x in alerts if root.cause != 'silent' or x.condition in _SAYS_SILENT)
+    starts = [*since, *(one.since for one in episodes)]
     if root.request and root.request.facts and root.request.facts.wait:
         starts.append(root.request.facts.wait.since)
     where = None if kind.is_shared else _where(group, state, places)
@@ -447,6 +450,8 @@ def _next_step(root: _Sign, own: Sequence[Alert]) -> tuple[str, tuple[Remedy, ..
     remedies = next((one.remedies for one in own if one.remedies), ())
     if root.request is not None:
         return _kind_of_sign(root).step, root.request.remedies
+    if root.cause == 'silent' and (gone := [x for x in own if x.condition == 'off_the_floor']):
+        return _advice(gone, root.cause), remedies
     if root.cause in _OPERATIONS:
         remedies = (remedy_for(_OPERATIONS[root.cause], root.subject),)
     return _kind_of(root.cause).step or _advice(own, root.cause), remedies

@@ -139,6 +139,9 @@ def cause_of_request(request: HelpRequest) -> Cause:
 
 _MORE = Cause(TEAM, f'more than {MOST_SUBJECTS} have this alert; the rest appear as those end')
 
+_STUCK = {'waiting', 'stalled', 'not_evacuated'}
+"""The conditions that are one state."""
+
 
 class OpenAlert(msgspec.Struct, frozen=True):
     """An alert that has not ended."""
@@ -149,7 +152,7 @@ class OpenAlert(msgspec.Struct, frozen=True):
     """Which raised it first."""
     level: int
     since: float
-    """[s] team time at which it was raised."""
+    """[s] team time at which it was raised, or its robot got into the state that it tells."""
     at: float
     """[s] team time at which its text last changed."""
 
@@ -175,7 +178,8 @@ def alert_id(code: str, subject: str) -> str:
 
 
 def renewed(before: Iterable[OpenAlert], found: Collection[OpenAlert]) -> tuple[OpenAlert, ...]:
-    """The alerts of one code that are found now. Those that were open keep their start."""
+    """The alerts of one code that are found now. Those that were open keep their start, unless
+    their robot is in another state now."""
     known, alerts = {one.id: one for one in before}, dict[str, OpenAlert]()
     kept = sorted(found, key=lambda one: one.id not in known)[: MOST_SUBJECTS + 1]
     if len(found) > MOST_SUBJECTS:
@@ -183,7 +187,7 @@ def renewed(before: Iterable[OpenAlert], found: Collection[OpenAlert]) -> tuple[
     for new in kept:
         old = known.get(new.id, new)
         at = old.at if old.cause.text == new.cause.text else new.at
-        alerts.setdefault(
-            new.id, OpenAlert(new.code, new.cause, old.robot, new.level, old.since, at)
-        )
+        states = {old.cause.condition, new.cause.condition}
+        since = old.since if len(states) == 1 or states <= _STUCK else new.since
+        alerts.setdefault(new.id, OpenAlert(new.code, new.cause, old.robot, new.level, since, at))
     return tuple(alerts.values())

@@ -220,7 +220,7 @@ INHIBITIONS = (
     Inhibition(('pose_doubted',), ('off_roadmap', 'drifted')),
     Inhibition(('input_incompatible', 'driver_fault'), ('sensor_failed', 'member_unheard')),
     Inhibition(BREAKS_BODY, (*STANDS, 'unfit', 'needs_help')),
-    Inhibition((*_HOLDS_BODY, 'unfit', 'needs_help'), STANDS),
+    Inhibition((*_HOLDS_BODY, 'needs_help', 'unfit'), STANDS),
     Inhibition(('evacuating',), ('team_paused',), 'any'),
     Inhibition(('evacuating', 'team_paused'), ('tasks_blocked',)),
     Inhibition(('team_paused',), ('robot_stuck', 'floor_blocked'), 'involved'),

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 
 from msgspec.structs import replace
 
-from muster.core.alerts import Cause, Condition, Facts, Subject
+from muster.core.alerts import Cause, Condition, Facts, Subject, cause_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.status.explanation import Explanation
@@ -118,7 +118,7 @@ class ProgressService:
         if not has_broker:  # That has its own alert, and no vehicle is to blame for its silence.
             lines = [one for one in lines if one.subject.kind != 'vehicle']
             self._tasks.forget('vehicle')
-        lines = [_with_steps(one, ledger) for one in lines]
+        lines = [_unless_cleared(_with_steps(one, ledger), ledger) for one in lines]
         if not ledger.duty.is_shut_down:
             lines += self._stations.lines(
                 ledger, config.recovery.station.alert_s, now.work, now.node
@@ -150,7 +150,8 @@ class ProgressService:
         return frozenset((*bodies, *(Subject(kind, '') for kind in kinds)))
 
     def _evacuation(self, ledger: Ledger, now: float) -> Warn:
-        walkers, duty = self.monitor.walkers, ledger.duty
+        walkers = {k: x for k, x in self.monitor.walkers.items() if not _is_cleared(k, ledger)}
+        duty = ledger.duty
         missing = self._roll_call.missing(walkers, duty.is_evacuating, duty.paused, now)
         causes = tuple(
             Cause(
@@ -180,6 +181,20 @@ def _with_steps(line: Cause, ledger: Ledger) -> Cause:
             )
         remedies.append(one)
     return replace(line, remedies=tuple(remedies))
+
+
+def _is_cleared(robot: RobotId, ledger: Ledger) -> bool:
+    return robot in ledger.floor and ledger.floor[robot].is_cleared
+
+
+def _unless_cleared(line: Cause, ledger: Ledger) -> Cause:
+    """A line does not ask a second time for a robot's floor to be cleared."""
+    name, asks = line.subject.name, (x.operation == 'clear_floor' for x in line.remedies)
+    if not (any(asks) and _is_cleared(name, ledger)):
+        return line
+    what = f'the floor of {name} is cleared, and stays held until it cannot be retreating any more'
+    facts = Facts(Condition.OFF_THE_FLOOR)
+    return cause_of(line.subject, what, 'wait for that', code=line.code, facts=facts)
 
 
 def _is_resumed(finding: Finding, ledger: Ledger) -> bool:

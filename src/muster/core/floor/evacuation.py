@@ -174,7 +174,7 @@ class RollCall:
         for name, one in sorted(walkers.items()) if is_evacuating else ():
             why, remedies = one.evacuee.hindrance if one.evacuee is not None else '', []
             if one.is_silent and not (one.evacuee and one.evacuee.has_arrived):
-                if now - one.heard_at < UNREPORTED_S:
+                if not why and now - one.heard_at < UNREPORTED_S:
                     continue
                 at = one.request.held.line[0]
                 where = '' if one.may_be_anywhere else f' at ({at.real:.0f}, {at.imag:.0f})'
