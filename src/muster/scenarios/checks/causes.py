@@ -10,7 +10,7 @@ truly for. A false wait has none.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 from muster.core.alerts import Condition
 from muster.core.coordinator.execution.evacuation import NONE_MARKED
@@ -22,8 +22,9 @@ from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE
 from muster.core.ledger.jobs.exclusion import OCCUPIED
 from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.task import Task
+from muster.core.loads import CARRY, PICK, named_load
 from muster.core.progress.obstructions import wait_for
-from muster.core.stations import OUT_OF_SERVICE, members_of
+from muster.core.stations import OUT_OF_SERVICE, members_of, steps_of
 from muster.core.types import Pose2D, RobotId, TaskState, separation
 from muster.core.waits import Wait, WaitKind
 from muster.runtime.files import world_file
@@ -282,7 +283,8 @@ class Causes:
             elif (command := station.open_command) is not None:
                 found |= {name, command.task_id} | only_if(command.state == 'sent', TIME)
             if wait.detail == IN_USE:
-                found |= {key for key, amount in amounts.items() if amount} - {task.id}
+                fetching = (x.id for x in ledger.held_tasks() if _fetches(x, station.loads))
+                found |= {*filter(amounts.get, amounts), *fetching} - {task.id}
         return found
 
     def _of_machine(self, name: str) -> set[str]:
@@ -407,6 +409,12 @@ class Causes:
             ),
             *(one for one in sensed if separation(here, truth.tracks[one].pose) < SENSED_M),
         }
+
+
+def _fetches(task: Task, loads: Collection[str]) -> bool:
+    """Whether a task's present step is to take one of some loads, wherever that lies."""
+    step = steps_of(task.spec)[task.progress.step if task.progress else 0 :][:1]
+    return any(x.kind in (PICK, CARRY) and named_load(x.parameters) in loads for x in step)
 
 
 def _crates_name(at: Pose2D) -> str:
