@@ -96,6 +96,10 @@ ONCE_FAILED_WITH_ORDERS = {
     22752: 'a checker counted the time without radio against a robot that had work again',
     22926: 'a delivery whose load lay at its goal was taken to have emptied its first stop',
     23379: 'a restarted robot shed a load that it had fetched from elsewhere into a full station',
+    23401: 'the same, after which another order delivered that load',
+    23605: 'a robot died after its load had slid out of a station while the hands opened',
+    23642: 'the checker denied that a task which fetches a load from a machine uses that',
+    23645: 'a pick of any load stood in a station whose only load belonged to another task',
 }
 
 

@@ -157,8 +157,10 @@ class StationGuard:
         if view.is_fallen:
             return False
         hands = hands_of(view)
-        at = hands if self._station_at(hands) else _after_braking(hands, view)
+        at = _after_braking(hands, view)
         name, loads = self._station_at(at), self.lying.in_sight(view)
+        if self._station_at(hands) not in ('', name):  # Its report could not say where it lies.
+            return True
         metres = min(nearest_place(one, loads)[0] for one in (hands, at))
         if not name:
             return metres < LIES_AT_M

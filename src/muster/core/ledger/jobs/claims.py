@@ -225,13 +225,14 @@ class ClaimTable:
         is_take = visit.action == 'take' and visit.amount and not (visit.is_over or ignores_stock)
         if is_take and not (station.available or earlier or self._visits[name]):
             return 'empty'  # The rest would come to the same, and this is asked most often.
-        rivals = [
-            one
+        rivals = {
+            other: one
             for other, one in self._visits[name].items()
             if other != task_id and not self._yields(other, task_id, name)
-        ]
+        }
         # A task that has its claim competes with nobody, but the stock must still suffice.
-        others = [] if visit.station == name else rivals
+        competing = {} if visit.station == name else rivals
+        others = list(competing.values())
         is_machine = any(x.action == 'use' for one in (*others, [visit]) for x in one)
         if is_machine and len(others) >= station.config.capacity:
             return IN_USE
@@ -240,11 +241,15 @@ class ClaimTable:
         own = [one for one in earlier if one.station == name]
         needs = _peak([*own, replace(visit, is_counted=False)], visit.action)
         if visit.action == 'take':
-            free = station.available + station.surplus - self._strays(name, visit)
+            free = (
+                station.available
+                + station.surplus
+                - self._strays(name, visit, {task_id, *competing})
+            )
         else:
             free = min(station.room, station.config.capacity - sum(map(_deposited, others)))
         if needs and needs > free - sum(_peak(one, visit.action) for one in others):
-            moves = {x.action for one in rivals for x in one if not x.is_over} - {
+            moves = {x.action for one in rivals.values() for x in one if not x.is_over} - {
                 'use',
                 visit.action,
             }
@@ -280,16 +285,19 @@ class ClaimTable:
             members, key=lambda x: (x in lacking, x != visit.station, len(self._visits[x]))
         )
 
-    def _strays(self, name: str, visit: Visit) -> int:
-        """Count the loads that ended tasks have left in a station, and only named picks take."""
+    def _strays(self, name: str, visit: Visit, counted: Collection[TaskId]) -> int:
+        """Count the loads that tasks have left in a station, and only named picks take. Those of
+        the `counted` tasks are left out. An ended task's load is free again at its source."""
         state = self._state
         rows = state.loads.under_way.values() if self._follows_moves and not visit.loads else ()
-        return sum(
-            (one.location, one.holder) == (Location.STATION, name)
-            and one.report.source.place != name
-            and state.state_of(one.task_id) in (TaskState.CANCELLED, TaskState.FAILED)
-            for one in rows
-        )
+        count = 0
+        for row in (x for x in rows if (x.location, x.holder) == (Location.STATION, name)):
+            task_state = state.state_of(row.task_id)
+            if task_state in (TaskState.CANCELLED, TaskState.FAILED):
+                count += row.report.source.place != name
+            elif task_state not in (None, TaskState.DONE) and row.task_id not in counted:
+                count += state.all_have(Feature.KEPT_FACTS)
+        return count
 
     def _add(self, task_id: TaskId, visits: Sequence[Visit]) -> None:
         self._turns.pop(task_id, None)
