@@ -441,22 +441,42 @@ def test_up_plays_the_requests_of_a_scenario_and_keeps_running(
     assert process.returncode == 0
 
 
-def test_a_robot_awaits_its_tote_and_turns_to_a_slot_that_becomes_free(muster, tmp_path):
-    def order(*words):
-        result = muster(*words)
+class Shop:
+    """A project that `muster init` has made, and its team in PyBullet."""
+
+    def __init__(self, muster, folder):
+        self._muster, self._folder, self.process = muster, folder, None
+
+    def order(self, *words):
+        result = self._muster(*words)
         assert result.returncode == 0, result.stderr
 
-    def events(kind):
-        assert process.poll() is None
-        lines = (x for one in tmp_path.glob('runs/*/events.jsonl') for x in read_lines(one))
+    def up(self):
+        command = [*MUSTER, 'up', 'shop/team.yaml', '--quiet']
+        self.process = forking.Popen(command, env=self._muster.environment, cwd=self._folder)
+        wait_until(lambda: len(self.events('robot_fit')) >= 3, 'the team', 90)
+
+    def events(self, kind):
+        assert self.process.poll() is None
+        files = self._folder.glob('runs/*/events.jsonl')
+        # The last line may be unfinished.
+        lines = (line for one in files for line in one.read_text().split('\n')[:-1])
         return [one for one in map(json.loads, lines) if one['kind'] == kind]
 
-    def read_lines(file):
-        return file.read_text().split('\n')[:-1]  # The last may be unfinished.
+    def poses(self):
+        return {x['subject']: (x['data']['x'], x['data']['y']) for x in self.events('robot_pose')}
 
-    def poses():
-        return {x['subject']: (x['data']['x'], x['data']['y']) for x in events('robot_pose')}
 
+@pytest.fixture
+def shop(muster, tmp_path):
+    yield (made := Shop(muster, tmp_path))
+    if made.process is not None:
+        made.process.send_signal(signal.SIGINT)
+        made.process.wait(90)
+
+
+def test_a_robot_awaits_its_tote_and_turns_to_a_slot_that_becomes_free(muster, shop, tmp_path):
+    order, events, poses = shop.order, shop.events, shop.poses
     order('init', 'shop', '--job', 'totes')
     world = yaml.safe_load((tmp_path / 'shop/world.yaml').read_text())
     world['bounds'][2] = 13
@@ -466,34 +486,56 @@ def test_a_robot_awaits_its_tote_and_turns_to_a_slot_that_becomes_free(muster, t
     pick, drop = yaml.safe_load((tmp_path / 'shop/mission.yaml').read_text())['steps']
     steps = [pick, {'kind': 'confirm'}, drop]
     (tmp_path / 'shop/mission.yaml').write_text(json.dumps({'steps': steps}))
-    command = [*MUSTER, 'up', 'shop/team.yaml', '--quiet']
-    process = forking.Popen(command, env=muster.environment, cwd=tmp_path)
-    try:
-        wait_until(lambda: len(events('robot_fit')) >= 3, 'the team', 90)
-        for slot in ('slot_1', 'slot_2'):
-            order('station', 'set', slot, 'full')
-        order(
-            'schedule', 'add', 'totes', '--mission', 'shop/mission.yaml', '--whenever', 'conveyor'
-        )
-        wait_until(
-            lambda: any(math.dist(at, (-4, 0)) < 2.2 for at in poses().values()),
-            'a robot at the empty conveyor',
-            60,
-        )
-        order('station', 'set', 'conveyor', 'ready', '--loads', '["tote_1"]')
-        wait_until(lambda: events('confirmation_needed'), 'the tote in its hands', 90)
-        robot = events('confirmation_needed')[0]['subject']
-        order('station', 'set', 'slot_2', 'empty')
-        order('confirm', 'task_0001')
-        wait_until(lambda: poses()[robot][0] > -3.5, 'the walk to the rack', 60)
-        order('station', 'set', 'slot_1', 'empty')
-        wait_until(lambda: events('task_done'), 'the delivery', 90)
-        chosen = [one['data']['station'] for one in events('station_chosen')]
-        assert chosen == ['slot_2', 'slot_1']
-        assert len(events('task_awarded')) == 1
-        assert math.dist(poses()[robot], (0, 2)) < 1.0
-        stations = json.loads(muster('station', 'list', '--json').stdout)
-        assert {one['name']: one['count'] for one in stations if one['count']} == {'slot_1': 1}
-    finally:
-        process.send_signal(signal.SIGINT)
-        process.wait(90)
+    shop.up()
+    for slot in ('slot_1', 'slot_2'):
+        order('station', 'set', slot, 'full')
+    order('schedule', 'add', 'totes', '--mission', 'shop/mission.yaml', '--whenever', 'conveyor')
+    wait_until(
+        lambda: any(math.dist(at, (-4, 0)) < 2.2 for at in poses().values()),
+        'a robot at the empty conveyor',
+        60,
+    )
+    order('station', 'set', 'conveyor', 'ready', '--loads', '["tote_1"]')
+    wait_until(lambda: events('confirmation_needed'), 'the tote in its hands', 90)
+    robot = events('confirmation_needed')[0]['subject']
+    order('station', 'set', 'slot_2', 'empty')
+    order('confirm', 'task_0001')
+    wait_until(lambda: poses()[robot][0] > -3.5, 'the walk to the rack', 60)
+    order('station', 'set', 'slot_1', 'empty')
+    wait_until(lambda: events('task_done'), 'the delivery', 90)
+    chosen = [one['data']['station'] for one in events('station_chosen')]
+    assert chosen == ['slot_2', 'slot_1']
+    assert len(events('task_awarded')) == 1
+    assert math.dist(poses()[robot], (0, 2)) < 1.0
+    stations = json.loads(muster('station', 'list', '--json').stdout)
+    assert {one['name']: one['count'] for one in stations if one['count']} == {'slot_1': 1}
+
+
+@pytest.mark.soak
+def test_the_next_part_waits_outside_the_reach_while_the_press_runs(muster, shop, tmp_path):
+    def start_cycle(count):
+        wait_until(lambda: len(shop.events('command_issued')) == count, 'a command', 120)
+        number = str(shop.events('command_issued')[-1]['data']['number'])
+        shop.order('station', 'command', 'press', number, 'sent')
+        return number
+
+    def fetcher():
+        loads = json.loads(muster('loads', '--json').stdout)
+        return next((one['holder'] for one in loads if one['location'] == 'robot'), None)
+
+    shop.order('init', 'shop', '--job', 'machine')
+    file = tmp_path / 'shop/mission.yaml'
+    steps = yaml.safe_load(file.read_text())['steps']
+    steps[3]['duration_s'] = 15
+    file.write_text(json.dumps({'steps': [x for x in steps if x['kind'] != 'go_to']}))
+    shop.up()
+    shop.order('station', 'set', 'press', 'empty')
+    shop.order('schedule', 'add', 'parts', '--mission', str(file), '--whenever', 'blanks')
+    number = start_cycle(1)
+    wait_until(fetcher, 'the next part in hands', 60)
+    robot = fetcher()
+    wait_until(lambda: math.dist(shop.poses()[robot], (2, 2)) < 3.5, 'its robot nearby', 60)
+    assert all(math.dist(at, (2, 2)) > 1 for at in shop.poses().values())
+    shop.order('station', 'command', 'press', number, 'done')
+    shop.order('station', 'command', 'press', start_cycle(2), 'done')
+    wait_until(lambda: len(shop.events('task_done')) == 2, 'both parts', 120)
