@@ -100,6 +100,7 @@ ONCE_FAILED_WITH_ORDERS = {
     23605: 'a robot died after its load had slid out of a station while the hands opened',
     23642: 'the checker denied that a task which fetches a load from a machine uses that',
     23645: 'a pick of any load stood in a station whose only load belonged to another task',
+    23832: 'a load that was grasped for a task which was then cancelled went to another task',
 }
 
 

@@ -250,13 +250,18 @@ def release_all(
     """Take all tasks but the kept ones from a robot, whose body is at none."""
     for task in state.held_by(robot):
         if task.id not in kept:
-            if task.state is TaskState.EXECUTING and state.all_have(Feature.KEPT_FACTS):
-                cut_off = {**(task.cut_off or {}), robot: task.attempt}
-                task = state.move(task, task.state, cut_off=cut_off)
+            if task.state is TaskState.EXECUTING:
+                task = _note_cut_off(state, task, robot)
             yield from _leave(state, task, robot, reason, at).changes
     for task in state.stopping_for(robot):
         if task.id not in kept:
-            yield from _note_stopped(state, task, robot).changes
+            yield from _note_stopped(state, _note_cut_off(state, task, robot), robot).changes
+
+
+def _note_cut_off(state: LedgerState, task: Task, robot: RobotId) -> Task:
+    if not state.all_have(Feature.KEPT_FACTS):
+        return task
+    return state.move(task, task.state, cut_off={**(task.cut_off or {}), robot: task.attempt})
 
 
 def _note_stopped(state: LedgerState, task: Task, member: RobotId) -> Applied:
