@@ -56,6 +56,7 @@ CLAIMS = {
     'no_leader': ('no_majority',),
     'shut_down': ('shut_down',),
     'left_team': ('dismissed',),
+    'clock_differs': ('clock',),
     'broker_unreachable': ('broker',),
     'broker_disconnected': ('broker',),
 }
@@ -148,9 +149,11 @@ class JudgedShift(ShiftRun):
 
     def _end_causes_of_carried_robots(self) -> None:
         """Carrying a robot off the floor settles its incidents. Its absence is a new cause, and
-        so is any trouble with which a person brings it back."""
-        away = {x for x in self._truth.bodies if self._truth.holds(x, Fact.OFF_THE_FLOOR)}
-        self._moved_at |= dict.fromkeys(away ^ self._away, self._truth.now)
+        so is any trouble with which a person switches it on or brings it back."""
+        truth = self._truth
+        off = (x for x in truth.bodies if not truth.run.robots[x].is_up)
+        away = {x for x in off if truth.holds(x, Fact.OFF_THE_FLOOR)}
+        self._moved_at |= dict.fromkeys(away ^ self._away, truth.now)
         self._away = away
 
     def _note(self, key: Key, gap_s: float) -> Cause:
@@ -174,6 +177,8 @@ class JudgedShift(ShiftRun):
         is_held = any(stops.holds(x) and x not in stops.held_by_name() for x in stopped)
         if is_held or (running and stopped == running):
             yield 'team_stopped', ''
+        if truth.subjects(Fact.WRONG_CLOCK, within_s=0.0):
+            yield 'clock', ''
         people = truth.run.terrain.people
         yield from (('person', x) for x, at in people.items() if self._people.get(x) == at)
         self._people = dict(people)
