@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from msgspec.structs import replace
 
@@ -118,7 +118,7 @@ class ProgressService:
         if not has_broker:  # That has its own alert, and no vehicle is to blame for its silence.
             lines = [one for one in lines if one.subject.kind != 'vehicle']
             self._tasks.forget('vehicle')
-        lines = [_unless_cleared(_with_steps(one, ledger), ledger) for one in lines]
+        lines = [_with_steps(x, ledger) for one in lines for x in _unless_cleared(one, ledger)]
         if not ledger.duty.is_shut_down:
             lines += self._stations.lines(
                 ledger, config.recovery.station.alert_s, now.work, now.node
@@ -187,14 +187,16 @@ def _is_cleared(robot: RobotId, ledger: Ledger) -> bool:
     return robot in ledger.floor and ledger.floor[robot].is_cleared
 
 
-def _unless_cleared(line: Cause, ledger: Ledger) -> Cause:
-    """A line does not ask a second time for a robot's floor to be cleared."""
+def _unless_cleared(line: Cause, ledger: Ledger) -> Iterator[Cause]:
+    """Nobody is asked a second time to clear a floor. A line stays only if others are held up."""
     name, asks = line.subject.name, (x.operation == 'clear_floor' for x in line.remedies)
     if not (any(asks) and _is_cleared(name, ledger)):
-        return line
-    what = f'the floor of {name} is cleared, and stays held until it cannot be retreating any more'
-    facts = Facts(Condition.OFF_THE_FLOOR)
-    return cause_of(line.subject, what, 'wait for that', code=line.code, facts=facts)
+        yield line
+    elif line.code in ('floor_blocked', TASKS_BLOCKED):
+        what = f'the floor of {name} is cleared, and stays held until it cannot be retreating'
+        has_left = name in ledger.former_members()
+        facts = Facts(Condition.HAS_LEFT if has_left else Condition.OFF_THE_FLOOR)
+        yield cause_of(line.subject, what, 'wait for that', code=line.code, facts=facts)
 
 
 def _is_resumed(finding: Finding, ledger: Ledger) -> bool:
