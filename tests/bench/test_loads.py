@@ -101,6 +101,7 @@ ONCE_FAILED_WITH_ORDERS = {
     23642: 'the checker denied that a task which fetches a load from a machine uses that',
     23645: 'a pick of any load stood in a station whose only load belonged to another task',
     23832: 'a load that was grasped for a task which was then cancelled went to another task',
+    23884: 'a load stayed in a machine when its dead robot was carried away',
 }
 
 

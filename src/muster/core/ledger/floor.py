@@ -12,7 +12,7 @@ from muster.core.ledger.commands import ClearFloor, SetFloor, SetRadio, SetVehic
 from muster.core.ledger.correction import Correction
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.reach import note_reach
-from muster.core.ledger.loads.holders import follow_vehicle, note_unloaded
+from muster.core.ledger.loads.holders import follow_vehicle, note_carried_away, note_unloaded
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.section import (
     KEPT,
@@ -92,6 +92,7 @@ def clear_floor(state: LedgerState, command: ClearFloor) -> Applied:
         state.floor[command.robot] = replace(hold, is_cleared=True)
     if (kept := state.kept_work.get(command.robot)) is not None:
         state.kept_work[command.robot] = replace(kept, waits={})
+    note_carried_away(state, command.robot)
     cleared, released = Change('floor_cleared', robot=command.robot), []
     if (record := state.vehicles.get(command.robot)) is not None:
         record = replace(record, revision=record.revision + 1, order=None, work=None, load=None)

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.history import location_at, table_from_tasks
 from muster.core.ledger.loads.table import Location
@@ -63,6 +65,17 @@ def note_unloaded(state: LedgerState, vehicle: RobotId) -> None:
     if not state.held_by(vehicle):
         for row in state.loads.held_by(Location.VEHICLE, vehicle):
             state.loads.locate(row.name, Location.HANDED_OVER, vehicle, state.last_stamp)
+
+
+def note_carried_away(state: LedgerState, robot: RobotId) -> None:
+    """A load that a robot last held within a station may have stayed there. The station counts it
+    until a robot has looked."""
+    rows = state.loads.held_by(Location.ROBOT, robot) if state.all_have(Feature.KEPT_FACTS) else ()
+    for row in (x for x in rows if x.report.at is not None and x.report.place in state.stations):
+        report = replace(row.report, is_assumed=True)
+        state.loads.put(
+            replace(row, location=Location.STATION, holder=report.place, report=report)
+        )
 
 
 def _is_being_put(state: LedgerState, task_id: str, station: str) -> bool:
