@@ -103,6 +103,7 @@ class Parcels:
         self._aims: dict[RobotId, str] = {}
         self._put_down: dict[RobotId, list[str]] = {}
         self._served: dict[tuple[TaskId, int, Pose2D], str] = {}
+        self._vanished_at: dict[str, Pose2D] = {}
         self._delivering: set[RobotId] = set()
         self.steps_of: Callable[[TaskId], Sequence[Step]] = lambda task_id: ()
         """All steps of a mission. A body is given only one at a time."""
@@ -219,6 +220,9 @@ class Parcels:
             self._served[work] = spare
             self.poses[spare] = source
         name = str(given.get('parcel') or self._served.get(work, ''))
+        if name in self._spare and name == self._served.get(work) and name in self._vanished_at:
+            self._spare.remove(name)  # Its delivery was never reported, so the task looks for it.
+            self.poses[name] = self._vanished_at[name]
         if name not in self._supplied or name not in self.poses:
             return spec
         self._meant[robot] = name
@@ -247,7 +251,8 @@ class Parcels:
             elif (
                 robot in self._delivering and name in self._supplied and not self.holders_of(name)
             ):
-                self.poses.pop(name, None)
+                if name in self.poses:
+                    self._vanished_at[name] = self.poses.pop(name)
                 self._spare.insert(0, name)
 
     def aim(self, robot: RobotId, name: str) -> None:
