@@ -14,12 +14,12 @@ import sys
 from dataclasses import replace
 from pathlib import Path
 
-from allocation_aims import AIMS
-from allocation_page import PageError, write_table
-from allocation_repair import repairs
-from allocation_results import Measured, measured_repairs, measured_samples, report
-from allocation_trials import FULL, MUSTER, QUICK, TRIALS, Effort, Sample, Trial
 from harness import exit_status, parser, publish
+from parts.allocation.aims import AIMS
+from parts.allocation.page import PageError, write_table
+from parts.allocation.repair import repairs
+from parts.allocation.results import Measured, measured_repairs, measured_samples, report
+from parts.allocation.trials import FULL, MUSTER, QUICK, TRIALS, Effort, Sample, Trial
 from peers.solvers import Solvers
 from routing import muster_side
 from routing.clock import Clock

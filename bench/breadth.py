@@ -22,12 +22,12 @@ from typing import NamedTuple
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
-from breadth_meter import Meter
-from breadth_orders import measure_orders
-from breadth_site import measure_site
-from breadth_start import measure_start
-from breadth_views import measure_feed, measure_history, measure_page
 from harness import Peer, Report, exit_status, parser, publish
+from parts.breadth.meter import Meter
+from parts.breadth.orders import measure_orders
+from parts.breadth.site import measure_site
+from parts.breadth.start import measure_start
+from parts.breadth.views import measure_feed, measure_history, measure_page
 
 from muster.core.warm_up import warm
 

@@ -25,9 +25,9 @@ from pathlib import Path
 import yaml
 from campaign_physics import virtual_vs_pybullet_error
 from campaign_queue import queue_theory_error
-from campaign_shift import fast_vs_full_error, rehearsal_speeds, shift_speeds
 from campaign_speed import ROOT, median_ratio, source_of, time_in_turns
 from harness import Peer, Report, exit_status, parser, publish
+from parts.campaign.shift import fast_vs_full_error, rehearsal_speeds, shift_speeds
 
 from muster.scenarios.campaigns.campaign_file import Plan, read_campaign
 from muster.scenarios.campaigns.running import Job, Outcome, run_job

@@ -18,11 +18,11 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from shutil import which
 
-from consensus_aims import AIMS
-from consensus_trials import FULL, LIMIT, QUICK, TRIALS, Effort, Raw, Trial, median_of_turns
-from contenders import MUSTER, Contenders, peer_versions
 from harness import Report, exit_status, parser, publish
 from limits.fsync import IN_MEMORY, file_system
+from parts.consensus.aims import AIMS
+from parts.consensus.contenders import MUSTER, Contenders, peer_versions
+from parts.consensus.trials import FULL, LIMIT, QUICK, TRIALS, Effort, Raw, Trial, median_of_turns
 from peers import etcd_tool
 from peers.group import GroupError
 

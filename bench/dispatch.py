@@ -18,10 +18,10 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from aims import Aim, Bound
-from dispatch_runs import play_all
-from dispatch_shifts import SATURATED, SITES, Result, Shift
-from dispatch_tuning import ROBOTS, SECONDS, tune, with_tuned_thresholds
 from harness import Report, exit_status, parser, publish
+from parts.dispatch.runs import play_all
+from parts.dispatch.shifts import SATURATED, SITES, Result, Shift
+from parts.dispatch.tuning import ROBOTS, SECONDS, tune, with_tuned_thresholds
 
 from muster.runtime.allocators import SHIPPED
 

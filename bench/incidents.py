@@ -9,8 +9,8 @@ import sys
 from concurrent.futures import ProcessPoolExecutor
 
 from harness import Report, exit_status, parser, publish
-from incidents_judge import JudgedShift, Verdict
-from incidents_stop import stop_loaded_vs_calm
+from parts.incidents.judge import JudgedShift, Verdict
+from parts.incidents.stop import stop_loaded_vs_calm
 
 from muster.selftest.shifts.generator import draw_shift
 

@@ -21,19 +21,19 @@ from itertools import cycle
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from corruption import actions, precision
-from corruption import measure as measure_flips
 from harness import Peer, parser, percentile, publish
 from harness import Report as Table
-from ladder_calls import BARE
-from ladder_calls import measure as measure_calls
 from neighbours import neighbour_slowdown_p99
-from pruning import pruned
+from parts.inference.corruption import actions, precision
+from parts.inference.corruption import measure as measure_flips
+from parts.inference.ladder_calls import BARE
+from parts.inference.ladder_calls import measure as measure_calls
+from parts.inference.pruning import pruned
+from parts.inference.sight_quality import measure as measure_sight
+from parts.inference.sight_quality import pictures
+from parts.inference.walk_quality import measure
 from questions import questions
-from sight_quality import measure as measure_sight
-from sight_quality import pictures
 from splitting import measure as measure_split
-from walk_quality import measure
 
 from muster.models.selection.sharing.balance import BALANCES
 from muster.models.selection.sharing.caller import Terms

@@ -26,15 +26,15 @@ from functools import partial
 from typing import TypeVar
 
 from harness import Report, exit_status, parser, publish
-from interruptions_activities import ACTIVITIES, Activity, uncovered
-from interruptions_kinds import (
+from parts.interruptions.activities import ACTIVITIES, Activity, uncovered
+from parts.interruptions.kinds import (
     ImpossibleError,
     Interruption,
     MissedError,
     UnfinishedError,
     interruptions,
 )
-from interruptions_plant import ROBOT, Plant
+from parts.interruptions.plant import ROBOT, Plant
 
 from muster.core.types import TEAM, TaskState, separation
 from muster.runtime.preparation import prepare_kernels

@@ -9,8 +9,8 @@ import sys
 from pathlib import Path
 
 from harness import Report, exit_status, parser, publish
-from jobs_plant import JOBS
-from jobs_run import Result, run_job
+from parts.jobs.plant import JOBS
+from parts.jobs.run import Result, run_job
 
 SECONDS, QUICK_S = 7200.0, 300.0
 COUNTS = ('wrongly_done', 'loads_lost', 'once_repeated', 'stations_overfilled', 'silent_stalls')

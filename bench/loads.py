@@ -23,9 +23,9 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from harness import Report, exit_status, parser, publish
-from loads_jobs import PLACES, ROBOTS, Case, draw_case
-from loads_shop import Shop
-from loads_trouble import INTERRUPTIONS, ORDERS, PEOPLE, Trouble
+from parts.loads.jobs import PLACES, ROBOTS, Case, draw_case
+from parts.loads.shop import Shop
+from parts.loads.trouble import INTERRUPTIONS, ORDERS, PEOPLE, Trouble
 
 from muster.core.types import separation
 from muster.runtime.preparation import prepare_kernels

@@ -15,18 +15,18 @@ from pathlib import Path
 from typing import Any
 
 from harness import Report, parser, percentile, publish
-from recording import recording_figures
+from parts.operators.recording import recording_figures
 
 # The invented team and the stage that serves it are those of the page's tests.
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
-from estop import estop_figures
 from event_way import event_figures
-from expected_ends import eta_figures
+from parts.operators.estop import estop_figures
+from parts.operators.expected_ends import eta_figures
+from parts.operators.site_controls import control_figures
+from parts.operators.team_topics import bytes_per_second
+from parts.operators.teleoperation import teleoperation_figures
 from playwright.sync_api import sync_playwright
-from site_controls import control_figures
-from team_topics import bytes_per_second
-from teleoperation import teleoperation_figures
 from tests.dashboard.invented_team import InventedTeam
 from tests.dashboard.page_stage import PageStage
 from view_times import view_figures
@@ -65,7 +65,7 @@ AIMS = {
     'status_bytes_s': 50_000.0,
 }
 WORLD = derive_roadmap(warehouse(random.Random(3), rows=8, shelves=6, docks=6, narrow=0))
-PROBE = Path(__file__).with_name('page_probe.js')
+PROBE = Path(__file__).parent / 'parts' / 'operators' / 'page_probe.js'
 
 
 def main() -> None:

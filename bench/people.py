@@ -25,8 +25,8 @@ from aims import Aim, Bound
 from campaign_speed import environment_for, prepared_source
 from floors import FLOORS, Floor, load_floor
 from harness import Peer, Report, parser, publish
+from parts.people.walkers import RecordedCrowd
 from people_run import CASES, play
-from people_walkers import RecordedCrowd
 
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team

@@ -21,8 +21,8 @@ from typing import Any
 from unittest import mock
 
 from floors import Floor
-from people_judge import Judge
-from people_walkers import STEP_S, Crowd, Mover, OrcaCrowd, RecordedCrowd
+from parts.people.judge import Judge
+from parts.people.walkers import STEP_S, Crowd, Mover, OrcaCrowd, RecordedCrowd
 from traffic_run import START_S, TrafficRun
 
 from muster.core.types import Pose2D, TaskState

@@ -130,7 +130,7 @@ def _build(options: argparse.Namespace, scratch: Path) -> Path:
 def _gates(
     ladder: LadderFile, folder: Path, samples: Samples, scratch: Path, report: Report
 ) -> None:
-    from perception_gates import DAMAGED, EQUIVALENT, judge_versions
+    from parts.perception.gates import DAMAGED, EQUIVALENT, judge_versions
 
     gates = Gates(min_calls=len(samples.photographs))
     verdicts = judge_versions(ladder, folder, samples, gates, scratch)
@@ -144,7 +144,7 @@ def _gates(
 
 def _timed_ladder(built: Path, latency_s: float, scratch: Path, report: Report) -> Path:
     """Write the ladder with the benchmark's camera, and a deadline from its calm latency."""
-    from perception_rig import FRAME_S, MOUNT
+    from parts.perception.rig import FRAME_S, MOUNT
 
     ladder, models = read_ladder(built)
     sample = locate_sample(built, ladder)
@@ -173,7 +173,7 @@ def _live(
     os.environ.update(simulation_environment(os.environ), ROS_LOG_DIR=str(scratch))
     os.environ.setdefault('ROS_DOMAIN_ID', '73')
     import rclpy
-    from perception_live import (
+    from parts.perception.live import (
         Scene,
         Showing,
         borrowed_bytes,
@@ -182,7 +182,7 @@ def _live(
         show_throttled,
         walk_blind,
     )
-    from perception_rig import GREY, HEIGHT, WIDTH, Camera, Program, RunError, wait_for
+    from parts.perception.rig import GREY, HEIGHT, WIDTH, Camera, Program, RunError, wait_for
     from rclpy.executors import SingleThreadedExecutor
 
     (ladder, models), figures = read_ladder(built), report.figures

@@ -23,7 +23,7 @@ from typing import Any
 from aims import Aim, Bound
 from campaign_speed import ROOT, environment_for, median_ratio, prepared_source
 from harness import Peer, Report, parser, publish
-from planner_teams import idle_cost, needless_elections
+from parts.planner.teams import idle_cost, needless_elections
 from traffic_floor import hall, hall_trips, starts, warehouse
 
 RELEASE = 'e9dfdb56'

@@ -12,7 +12,7 @@ import absent_members
 import disk_writes
 from campaign_speed import prepared_source
 from harness import Report, exit_status, parser, publish
-from radio_run import CONDITIONS, Result, run_condition
+from parts.radio.run import CONDITIONS, Result, run_condition
 
 SECONDS, QUICK_S = 900.0, 120.0
 COUNTS = ('loads_put_down', 'trapped', 'contacts')

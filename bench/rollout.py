@@ -17,11 +17,11 @@ sys.path.append(str(Path(__file__).parents[1]))  # the robots are those of the t
 
 from harness import Peer, Report, parser, publish
 from neighbours import neighbour_slowdown_p99
-from rollout_gates import gates
-from rollout_remote import remote
-from rollout_subtle import subtle
-from rollout_swap import swap
-from rollout_transfer import transfer
+from parts.rollout.gates import gates
+from parts.rollout.remote import remote
+from parts.rollout.subtle import subtle
+from parts.rollout.swap import swap
+from parts.rollout.transfer import transfer
 
 PARTS = {
     'gates': gates,

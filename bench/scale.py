@@ -16,7 +16,7 @@ from dataclasses import replace
 
 from aims import Aim, Bound
 from harness import Report, parser, publish
-from scale_trials import FULL, QUICK, TRIALS, Effort, Figure
+from parts.scale.trials import FULL, QUICK, TRIALS, Effort, Figure
 
 AIMS = {
     'msgs_per_robot_s': Aim(Bound.AT_MOST, 20.0),

@@ -21,8 +21,8 @@ from unittest import mock
 
 from aims import Aim, Bound
 from harness import Peer, Report, parser, publish
-from sight_rigs import Rig, TrueCamera, as_g1, draw_rig, with_ranges
-from sight_run import Walk
+from parts.sight.rigs import Rig, TrueCamera, as_g1, draw_rig, with_ranges
+from parts.sight.run import Walk
 
 from muster.execution.senses.ranges import RangeInputs
 

@@ -21,11 +21,11 @@ os.environ.update(OMP_NUM_THREADS='1', OPENBLAS_NUM_THREADS='1')
 import numpy as np
 import pybullet
 from harness import Peer, Report, parser, percentile, publish
-from simulation_calls import most_share
+from parts.simulation.calls import most_share
+from parts.simulation.pair import real_time_factor
+from parts.simulation.ros import run_on_ros
+from parts.simulation.steps import share_over
 from simulation_errands import run_errands
-from simulation_pair import real_time_factor
-from simulation_ros import run_on_ros
-from simulation_steps import share_over
 
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.share import find_config

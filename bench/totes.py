@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from harness import Report, exit_status, parser, publish
-from totes_bound import most_per_hour
-from totes_plant import Plant
-from totes_sites import JOBS, STOCK_STARTS, write_project
+from parts.totes.bound import most_per_hour
+from parts.totes.plant import Plant
+from parts.totes.sites import JOBS, STOCK_STARTS, write_project
 
 from muster.core.types import TaskState
 from muster.simulation.referees.referee import InvariantViolationError

@@ -20,10 +20,10 @@ import timeit
 from importlib.util import find_spec
 from pathlib import Path
 
-import auth_meter
 from aims import Aim, Bound
 from award_team import ROBOTS, AwardTeam, TeamError
 from harness import Peer, Report, exit_status, parser, publish
+from parts.trust import auth_meter
 
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
@@ -65,7 +65,8 @@ def at_work(way: str, domain: int, seconds: float) -> auth_meter.Reading:
     FOLDER.mkdir(parents=True)
     prelude = (
         f'import sys\nfrom pathlib import Path\nsys.path.append({str(Path(__file__).parent)!r})\n'
-        f'import auth_meter\n{f"auth_meter.sign_with_{way}()" if way else ""}\n'
+        'from parts.trust import auth_meter\n'
+        f'{f"auth_meter.sign_with_{way}()" if way else ""}\n'
         f'auth_meter.install(Path({str(FOLDER)!r}, robot + ".meter"))'
     )
 

@@ -23,7 +23,7 @@ from pathlib import Path
 
 from award_team import TeamError
 from harness import Peer, Report, exit_status, parser, publish
-from mixed_team import COLUMNS, LIBRARY, LOAD, PATIENCE_S, ROBOTS, ROWS, MixedTeam
+from parts.vda5050.mixed_team import COLUMNS, LIBRARY, LOAD, PATIENCE_S, ROBOTS, ROWS, MixedTeam
 from peers.mosquitto import PROGRAM, Mosquitto
 
 from muster.core.types import TaskState

@@ -9,11 +9,11 @@ from math import isclose
 from pathlib import Path
 
 import pytest
-from allocation_aims import AIMS
-from allocation_page import BEGIN, END, PageError, write_table
-from allocation_repair import Repair
-from allocation_results import measured_repairs, measured_samples, report
-from allocation_trials import FULL, MUSTER, QUICK, TRIALS, Effort, Sample, Trial
+from parts.allocation.aims import AIMS
+from parts.allocation.page import BEGIN, END, PageError, write_table
+from parts.allocation.repair import Repair
+from parts.allocation.results import measured_repairs, measured_samples, report
+from parts.allocation.trials import FULL, MUSTER, QUICK, TRIALS, Effort, Sample, Trial
 from peers.solvers import ORTOOLS, PYVRP
 from routing.places import KINDS, draw
 

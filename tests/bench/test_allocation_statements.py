@@ -11,7 +11,7 @@ from math import isclose
 from pathlib import Path
 
 import pytest
-from allocation_trials import VALUES
+from parts.allocation.trials import VALUES
 from peers.solvers import ORTOOLS, PYVRP, Solver, Solvers
 from routing.instance import Instance, Routes
 from routing.places import draw

@@ -11,9 +11,9 @@ from typing import Any
 
 import consensus
 import pytest
-from consensus_aims import AIMS, Aim, Bound
-from consensus_trials import QUICK, TRIALS, Effort, Figure, Raw, Trial, median_of_turns
-from contenders import ETCD, MUSTER, PYSYNCOBJ, Contenders, peer_versions
+from parts.consensus.aims import AIMS, Aim, Bound
+from parts.consensus.contenders import ETCD, MUSTER, PYSYNCOBJ, Contenders, peer_versions
+from parts.consensus.trials import QUICK, TRIALS, Effort, Figure, Raw, Trial, median_of_turns
 from peers import pysyncobj_group
 from peers.group import GroupError
 

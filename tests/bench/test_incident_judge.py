@@ -14,7 +14,7 @@ from tests.simulation.small_shifts import fall, in_the_rooms
 @pytest.fixture
 def judge(monkeypatch):
     monkeypatch.syspath_prepend(Path(__file__).parents[2] / 'bench')
-    return importlib.import_module('incidents_judge')
+    return importlib.import_module('parts.incidents.judge')
 
 
 def play(judge):

@@ -10,10 +10,9 @@ import subprocess
 import sys
 
 import interruptions
-import interruptions_activities as activities
-import interruptions_kinds as kinds
 import pytest
-from interruptions_plant import Plant
+from parts.interruptions import activities, kinds
+from parts.interruptions.plant import Plant
 from tests.sweeps import turn
 
 from muster.core.operations.table import OPERATIONS

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from contenders import ETCD, PYSYNCOBJ, Contenders, peer_versions
+from parts.consensus.contenders import ETCD, PYSYNCOBJ, Contenders, peer_versions
 from peers.group import Group
 
 pytestmark = pytest.mark.soak  # `make bench` installs the peers.

@@ -45,8 +45,8 @@ def test_each_floor_has_room_at_its_starts_and_stops(bench):
 def test_every_touch_by_a_walking_robot_is_listed_once_with_its_excuse(
     bench, speed, person, touches
 ):
-    mover = bench('people_walkers').Mover
-    judge = bench('people_judge').Judge(lambda robot, name: f'{robot} and {name}')
+    mover = bench('parts.people.walkers').Mover
+    judge = bench('parts.people.judge').Judge(lambda robot, name: f'{robot} and {name}')
     for now in (step / 10 for step in range(50)):
         judge.look(now, [mover(speed * now + 0j, speed + 0j)], {'a': mover(person(now) + 0j, 0j)})
     assert [one['excuse'] for one in judge.touches] == ['0 and a'] * touches
@@ -69,7 +69,7 @@ def test_a_run_counts_what_the_checker_of_i22_finds(bench, tmp_path, monkeypatch
 def test_a_recorded_walk_is_interpolated_and_a_gap_is_an_absence(bench, tmp_path):
     file = tmp_path / 'walks.csv'
     file.write_text('time,id,x,y\n51,a,1,2\n50,a,0,0\n60,a,9,9\n')
-    crowd = bench('people_walkers').RecordedCrowd(file)
+    crowd = bench('parts.people.walkers').RecordedCrowd(file)
     seen = [list(crowd.step(()).values()) for _ in range(105)]
     assert seen[4] == seen[104] == [(0.5 + 1j, 1 + 2j)] and not seen[50]
 
@@ -86,7 +86,7 @@ def test_a_recorded_walk_is_interpolated_and_a_gap_is_an_absence(bench, tmp_path
 )
 def test_the_common_formats_give_the_same_walk(bench, tmp_path, text):
     (file := tmp_path / 'walks.txt').write_text(text)
-    assert bench('people_recordings').read_walks(file) == {'7': {0.0: 1 + 2j, 0.4: 1.4 + 2j}}
+    assert bench('parts.people.recordings').read_walks(file) == {'7': {0.0: 1 + 2j, 0.4: 1.4 + 2j}}
 
 
 @pytest.mark.parametrize(
@@ -104,13 +104,13 @@ def test_the_common_formats_give_the_same_walk(bench, tmp_path, text):
 def test_a_bad_recording_is_refused(bench, tmp_path, text):
     (tmp_path / 'walks.csv').write_text(text)
     with pytest.raises(SystemExit, match='time,id,x,y'):
-        bench('people_walkers').RecordedCrowd(tmp_path / 'walks.csv')
+        bench('parts.people.walkers').RecordedCrowd(tmp_path / 'walks.csv')
 
 
 @pytest.mark.soak
 def test_a_robot_in_an_aisle_delays_only_a_pedestrian_who_heeds_it(bench):
     pytest.importorskip('pyrvo')
-    walkers = bench('people_walkers')
+    walkers = bench('parts.people.walkers')
     world = World.model_validate(bench('floors').stubs(4)['world'])
 
     def walk(heeds_robots):
@@ -127,7 +127,7 @@ def test_a_robot_in_an_aisle_delays_only_a_pedestrian_who_heeds_it(bench):
 @pytest.mark.soak
 def test_a_robot_that_a_pedestrian_no_longer_heeds_leaves_no_trace(bench):
     pytest.importorskip('pyrvo')
-    walkers = bench('people_walkers')
+    walkers = bench('parts.people.walkers')
     world = World.model_validate(bench('floors').stubs(4)['world'])
     one = walkers.Pedestrian(world, walkers.Ways(world), ['p2_1', 'p2_8'], True, 0.0)
     one.step((), [walkers.Mover(3 + y * 1j, 0j) for y in (6.6, 7.8, 9.0)])
@@ -139,7 +139,7 @@ def test_a_robot_that_a_pedestrian_no_longer_heeds_leaves_no_trace(bench):
 @pytest.mark.soak
 def test_a_pedestrian_who_was_pushed_against_a_wall_walks_on(bench):
     pytest.importorskip('pyrvo')
-    walkers = bench('people_walkers')
+    walkers = bench('parts.people.walkers')
     world = World.model_validate(bench('floors').stubs(4)['world'])
     one = walkers.Pedestrian(world, walkers.Ways(world), ['p6_6', 'p8_6'], True, 0.0)
     one.state = walkers.Mover(8.149998664855957 + 7.79799747467041j, 0j)
@@ -154,7 +154,7 @@ def test_pedestrians_finish_their_walks_on_a_floor_without_robots(bench, floor, 
     pytest.importorskip('pyrvo')
     plan = bench('floors').load_floor(floor, 4)
     world, places = World.model_validate(plan['world']), [*plan['picks'], *plan['drops']]
-    crowd = bench('people_walkers').OrcaCrowd(world, places, 3, seed)
+    crowd = bench('parts.people.walkers').OrcaCrowd(world, places, 3, seed)
     for _ in range(3000):
         crowd.step(())
     assert max(max(one.walked_s, *one.trips_s) for one in crowd.people) < 60

@@ -33,7 +33,7 @@ SHORT_RUNS = (
     short_run(
         'allocation',
         '--quick --only gap_min_sum ms_repair --folder {folder} --solvers {folder}',
-        'import allocation_repair as repair, allocation_trials as trials\n'
+        'from parts.allocation import repair, trials\n'
         'repair.KINDS = trials.KINDS = list(trials.KINDS)[:1]',
         ('ms_repair',),
     ),
@@ -103,7 +103,7 @@ SHORT_RUNS = (
     short_run(
         'planner',
         f'--quick --against {ROOT}',
-        'import planner_teams; planner_teams.SETTLE_S = 0.0',
+        'from parts.planner import teams; teams.SETTLE_S = 0.0',
         ('longest_step_ms', 'needless_elections', 'leader_cpu_vs_release', 'idle_cpu_vs_release'),
         (*REAL_TIME, pytest.mark.physics),
     ),
@@ -247,7 +247,7 @@ def test_each_further_part_of_the_campaign_benchmark_gives_its_figure(run, part,
 
 
 def test_consensus_fails_when_a_member_of_muster_does_not_start(run):
-    broken = f"{NO_PEERS}\nimport muster_group; muster_group.MEMBER = 'missing.py'"
+    broken = f"{NO_PEERS}\nfrom parts.consensus import muster_group as x; x.MEMBER = 'missing.py'"
     finished = run('consensus', f'{CONSENSUS} idle_cpu_percent', broken)
     assert finished.returncode == 1
     assert "muster's side failed: muster: m0 ended" in finished.stderr

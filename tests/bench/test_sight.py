@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 import sight
-from sight_rigs import FAILURES, RANGE_FAILURES, TrueCamera, as_g1, draw_rig, with_ranges
-from sight_run import Walk
+from parts.sight.rigs import FAILURES, RANGE_FAILURES, TrueCamera, as_g1, draw_rig, with_ranges
+from parts.sight.run import Walk
 
 from muster.core.people_reading import SeenPerson
 from muster.models.vision import camera_reader

@@ -7,7 +7,7 @@ import math
 
 import numpy as np
 import pytest
-from bench.sight_ranges import END, ROOM, Lidar, box, d435, livox, mounted, scanner
+from bench.parts.sight.ranges import END, ROOM, Lidar, box, d435, livox, mounted, scanner
 from tests.inputs import lone_robot as lone
 from tests.inputs.lone_robot import lone_robot
 

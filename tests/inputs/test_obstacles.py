@@ -6,7 +6,7 @@
 import math
 
 import pytest
-from bench.sight_ranges import box, livox
+from bench.parts.sight.ranges import box, livox
 from tests.inputs.lone_robot import lone_robot
 from tests.inputs.sensors import scan
 

@@ -26,7 +26,7 @@ CART = 'cart_1'
 
 @pytest.fixture
 def team(broker, tmp_path, domain, domain_id, monkeypatch):
-    from mixed_team import MixedTeam
+    from parts.vda5050.mixed_team import MixedTeam
 
     monkeypatch.setenv('MUSTER_OPERATOR_KEY', str(tmp_path / 'alice.key'))
     signer = Signer(Role.OPERATOR, create_key(tmp_path / 'alice.key', 'alice').public_key)
@@ -42,7 +42,7 @@ def team(broker, tmp_path, domain, domain_id, monkeypatch):
 def test_a_vehicle_works_through_cancel_pause_stop_and_the_death_of_its_speaker(
     team, tmp_path, password
 ):
-    from mixed_team import LOAD, ROBOTS, position_of
+    from parts.vda5050.mixed_team import LOAD, ROBOTS, position_of
 
     client = team.client
 
