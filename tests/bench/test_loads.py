@@ -102,10 +102,12 @@ ONCE_FAILED_WITH_ORDERS = {
     23645: 'a pick of any load stood in a station whose only load belonged to another task',
     23832: 'a load that was grasped for a task which was then cancelled went to another task',
     23884: 'a load stayed in a machine when its dead robot was carried away',
+    24140: "a robot's late report overrode the operator's word that its load had left the site",
 }
 
 
 @pytest.mark.background
+@pytest.mark.timeout(600)
 @pytest.mark.parametrize(
     ('seeds', 'options'),
     [(ONCE_FAILED, ['--without-orders']), (ONCE_FAILED_WITH_ORDERS, [])],

@@ -16,6 +16,7 @@ from dataclasses import dataclass
 
 from msgspec.structs import replace
 
+from muster.core.coordinator.base.config import DRIVE
 from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.loads import (
     CARRY,
@@ -390,7 +391,8 @@ class LoadTracker:
         spec = execution.spec if execution is not None else None
         if load.is_released or (spec is not None and spec.robots_needed > 1):
             return
-        if load.is_opening and not _belongs(load, execution):
+        is_driven = spec is not None and spec.kind == DRIVE
+        if load.is_opening and (is_driven or not _belongs(load, execution)):
             self._leave(load, view, self.places)
             return
         stop = spec.stops[-1] if spec is not None and spec.stops else None

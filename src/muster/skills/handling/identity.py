@@ -8,7 +8,6 @@ from __future__ import annotations
 import math
 from collections.abc import Collection, Container, Mapping
 
-from muster.core.coordinator.execution.unloading import HELD_M
 from muster.core.loads import LIES_AT_M, LOADS
 from muster.core.types import Pose2D, separation
 from muster.execution.safeguards.load_tracker import loads_in_sight
@@ -64,15 +63,15 @@ def free_load_at(
     """Return the nearest load at a spot that is neither taken nor in somebody's hands, or ''.
 
     A teammate within reach of a load may be taking it. Once the robot `has_looked` for another
-    in vain, only a load that is as near to the teammate as a carried one counts as held.
+    in vain, it goes for that load too. The teammate must then make room, with or without it.
     """
-    upright, held_m = _upright_neighbours(body), HELD_M if has_looked else IN_HANDS_M
+    upright = [] if has_looked else _upright_neighbours(body)
     lying = (
         (separation(at, spot.pose), name)
         for name, at in loads_in_sight(body).items()
         if name not in taken
         and spot.has(at)
-        and all(separation(at, other) > held_m for other in upright)
+        and all(separation(at, other) > IN_HANDS_M for other in upright)
     )
     return min(lying, default=(0.0, ''))[1]
 

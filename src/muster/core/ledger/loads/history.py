@@ -139,7 +139,9 @@ def container_of(task: Task, step: Step) -> str:
 
 def _enter(state: LedgerState, table: LoadTable, task: Task, report: Cargo) -> None:
     row, is_newest = table.rows.get(report.name), newest_of(task).get(report.name) == report
-    if row is not None and row.was_moved and row.task_id != task.id:
+    is_told = row is not None and row.report.event in (LoadEvent.FOUND, LoadEvent.REMOVED)
+    is_told &= state.all_have(Feature.KEPT_FACTS)  # A robot's earlier report may arrive later.
+    if row is not None and row.was_moved and (is_told or row.task_id != task.id):
         is_newest &= report.time >= row.report.time
     if table is state.loads and state.duty.sites is not None:
         report = renamed_cargo(report, state.duty.sites.former_names)
