@@ -155,10 +155,10 @@ class MachineChecker(Checker):
                 yield stop.place
 
     def _check_clearance(self, name: str, command: StationCommand, ledger: Ledger) -> None:
-        """The mission's own robot is no nearer to the machine than the mission has put it."""
+        """The mission's own robot is no nearer to the machine than its attempt has put it."""
         task = ledger.tasks.get(command.task_id)
         body = self._bodies.get(task.progress.robot) if task and task.progress else None
-        if body is None:
+        if task is None or body is None or 0 < task.spec.first_step == command.step - 1:
             return
         spot = self._run.proper_spot(body.robot, command.task_id, command.step - 1)
         for machine in poses_of([Stop(place=name)], body):
