@@ -115,7 +115,8 @@ def main() -> None:
         'and kills; a contact is a violation. '
         '`eta_error` is the median error of the end expected at the start of a task, as a share '
         'of its duration, for 16 robots with 32 open tasks in virtual time. '
-        'Recording takes that share of one core. `status_bytes_s` is what a leader of 50 robots '
+        'Recording three robots takes that share of one core. '
+        '`status_bytes_s` is what a leader of 50 robots '
         'tells on the topics of its team, when that has just begun, and when it has 500 or '
         '5,000 tasks behind it.'
     )

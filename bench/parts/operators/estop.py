@@ -6,28 +6,23 @@ walk are all commanded to stand still."""
 
 from __future__ import annotations
 
-import json
 import os
-import subprocess
 import sys
-import tempfile
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
 from functools import partial
-from pathlib import Path
 from typing import Any
 
 from geometry_msgs.msg import Twist
 from harness import percentile
+from parts.operators.trio import Trio
 
 from muster.client.ros.ros_session import RosSession
 from muster.ros.base import qos
 from muster.runtime.processes.isolation import simulation_environment
 
-MUSTER = str(Path(sys.executable).with_name('muster'))
 ROBOTS = ('g1_1', 'g1_2', 'g1_3')
-PATROLS = [(f'{aisle}_east', f'{aisle}_west') for aisle in ('north', 'middle', 'south')]
 PATIENCE_S = 60.0
 CLICK = '() => { const at = Date.now(); document.getElementById("stop-all").click(); return at; }'
 
@@ -66,30 +61,13 @@ def estop_figures(open_page: Callable[[str], Any], rounds: int) -> dict[str, flo
     """Medians and maxima of so many stops of each kind."""
     times: dict[str, list[float]] = {'command_stop': [], 'command_return': [], 'click_stop': []}
     with ExitStack() as stack:
-        folder = stack.enter_context(tempfile.TemporaryDirectory())
-        environment = {**os.environ, 'XDG_RUNTIME_DIR': folder, 'XDG_CONFIG_HOME': folder}
-
-        def start(*arguments: str) -> subprocess.Popen[bytes]:
-            command = [MUSTER, *arguments]
-            process = subprocess.Popen(command, env=environment, stdout=subprocess.PIPE)
-            stack.enter_context(process)
-            stack.callback(process.terminate)
-            return process
-
-        def answer(*arguments: str) -> Any:
-            output = start(*arguments, '--json').stdout
-            assert output is not None
-            return json.loads(output.readline())
-
-        domain = answer('up', 'trio', '--runs', folder)['domain_id']
-        local = {**simulation_environment(os.environ), 'ROS_DOMAIN_ID': str(domain)}
+        trio = Trio(stack)
+        local = {**simulation_environment(os.environ), 'ROS_DOMAIN_ID': str(trio.domain)}
         bodies = Bodies(stack.enter_context(RosSession('estop_bench', local)))
-        for stops in PATROLS:
-            answer('submit', 'go_to', *stops * 4, '--retries', '100')
 
         def by_command() -> None:
             began = time.time()
-            command = start('estop', '--all')
+            command = trio.start('estop', '--all')
             bodies.until(lambda: command.poll() is not None, 'the command returns')
             assert command.returncode == 0
             times['command_return'].append(time.time() - began)
@@ -101,14 +79,14 @@ def estop_figures(open_page: Callable[[str], Any], rounds: int) -> dict[str, flo
 
         for stop in (by_command, by_click):
             if stop is by_click:
-                page = open_page(answer('dashboard', '--port', '0')['address'])
+                page = open_page(trio.answer('dashboard', '--port', '0')['address'])
                 page.get_by_role('tab', name='Robots').click()
                 row = page.get_by_text(ROBOTS[-1]).filter(visible=True)  # hidden tabs name it too
                 row.first.wait_for(timeout=1000 * PATIENCE_S)
             for _ in range(rounds):
                 bodies.until_walking()
                 stop()
-                answer('estop', '--all', '--release')
+                trio.answer('estop', '--all', '--release')
     return {
         f'estop_{name}_ms_{label}': 1000 * value
         for name, values in times.items()
