@@ -211,6 +211,29 @@ def test_people_learn_in_time_of_a_stopped_robot_in_an_area_that_closes(tmp_path
         assert not 2 < team.pose('r1').x < 12
 
 
+@pytest.mark.parametrize('is_removed', [True, False])
+def test_a_restarted_robot_without_a_leader_warns_only_of_areas_of_the_teams_site(
+    tmp_path, set_zone, is_removed
+):
+    world = HALL | {'areas': {'crane': area()}}
+    file = team_file(tmp_path, world, start=[7, 0, 1.5])
+    given = json.loads(file.read_text())
+    given['robots'].append({'name': 'r2', 'start': [0, 0, 0]})
+    file.write_text(json.dumps(given))
+    (tmp_path / 'new.yaml').write_text(json.dumps(HALL))
+    with VirtualTeam(file, start=AT_14 - 90) as team:
+        team.client.estop('r1')
+        team.client.apply_site(tmp_path / 'new.yaml')
+        if not is_removed:
+            team.client.apply_site(tmp_path / 'world.yaml')
+        team.run(10)
+        team.cut_power('r2')
+        team.switch_off('r1')
+        team.switch_on('r1')
+        team.run(AT_14 + 5 - team.now)
+        assert bool(caught(team)) != is_removed
+
+
 @pytest.mark.parametrize('is_shut_in', [True, False])
 def test_people_learn_before_it_closes_of_a_robot_that_is_shut_in(tmp_path, set_zone, is_shut_in):
     places = HALL['places'] | {'cell': {'x': 7, 'y': 0}}

@@ -68,7 +68,28 @@ def test_the_floor_of_a_load_ends_when_one_robot_no_longer_carries_it(fields):
     desk = lift(Desk())
     desk.report('front', 4, radius_cm=25, **{'load': Load(400, 100, True)} | fields)
     assert desk.ask(2 + 2j, 2 - 2j).strip.line[-1] == 2 - 2j
+    assert desk.ledger['rear'].footprint == Footprint(25, load=Load(400, 100, False))
+    desk.report('rear', 0, radius_cm=25)
+    desk.decide()
     assert desk.ledger['rear'].footprint == Footprint(25)
+
+
+@pytest.mark.parametrize('has_new_leader', [False, True])
+def test_the_track_of_a_silent_follower_is_not_taken_for_a_dead_spot(has_new_leader):
+    desk = lift(Desk())
+    desk.report('front', 4, **carrier(True, is_coupled=True))
+    desk.report('rear', 0, 2.5, **carrier(False, is_coupled=True))
+    desk.decide()
+    desk.report('front', 4, radius_cm=25)
+    desk.decide()
+    if has_new_leader:
+        desk.elect()
+    desk.reports.clear()
+    desk.wait(5)
+    desk.controller.coverage.radius_m = 3.0
+    desk.wait(1)
+    assert desk.controller.walkers['rear'].is_silent
+    assert not desk.controller.coverage.suspected
 
 
 def test_a_load_that_is_already_carried_recalls_the_floor_under_it():

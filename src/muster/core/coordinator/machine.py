@@ -36,7 +36,7 @@ from muster.core.coordinator.base.events import (
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
-from muster.core.coordinator.base.sites import SiteLibrary, SitePrepared
+from muster.core.coordinator.base.sites import SiteLibrary, SitePrepared, is_in_use
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.views import (
     DiskView,
@@ -487,7 +487,7 @@ class Coordinator:
         # A robot that was dismissed while it was off learns that late, but gets no lease.
         is_member = self.lease.expires_at() > -math.inf and not self.replica.has_left
         self._position_alert.sensed(report, now.work, is_member)
-        if event.floor is not None:
+        if event.floor is not None and is_in_use(self.config, self.ledger, self.replica.site):
             self._area_alert.sensed(report, now)
         if self.config.archive_s:
             self._outbox.archive(self._time_sheet.sensed(event))

@@ -169,6 +169,8 @@ class Coverage:
     def _lost_at(self, walker: Walker) -> Pose2D | None:
         if walker.is_vehicle or walker.is_crossing or walker.name in self.ended:
             return None
+        if (load := walker.footprint.load) and not load.leads:
+            return None  # It holds only its partner's track, so that one tells what is there.
         if self.last_grants.get(walker.name) == walker.number:
             return None  # A new process walks only on floor that was granted to it.
         if walker.retreat_m and not walker.may_move:

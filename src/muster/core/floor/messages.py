@@ -126,6 +126,7 @@ class Footprint(msgspec.Struct, frozen=True, array_like=True):
     mate: RobotId = ''
     """With this robot it holds the floor under a load, if the other's record agrees."""
     load: Load | None = None
+    """It outlasts the pair until this robot reports again."""
 
 
 class Hold(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):

@@ -256,7 +256,8 @@ class Reservations(Generic[H]):
             mate, load = self.holders.get(one.footprint.mate), one.footprint.load
             if mate is None or load is None or mate.footprint.mate != one.name:
                 radius_cm = one.request.radius_cm or one.footprint.radius_cm
-                one.pair, one.footprint = None, Footprint(radius_cm, one.footprint.is_fallen)
+                one.footprint = replace(one.footprint, radius_cm=radius_cm, mate='')
+                one.pair = None
                 changed.append(one)
             elif one.pair is None and load.leads:  # An earlier leader has recorded the pair.
                 one.pair = mate.pair = Pair(self._graph, one, mate, load)
@@ -352,7 +353,7 @@ def _join(pair: Pair[Holder]) -> tuple[Holder, Holder]:
     both = pair.follower, pair.leader
     radius_cm = max(whole_cm(pair.half_m + SPARE_M), *(x.footprint.radius_cm for x in both))
     for one in both:
-        load = one.footprint.load or one.request.load
+        load = one.footprint.load if one.footprint.mate else one.request.load
         assert load is not None
         load, mate = replace(load, leads=one is pair.leader), pair.mate_of(one).name
         one.pair, one.footprint = pair, Footprint(radius_cm, False, mate, load)

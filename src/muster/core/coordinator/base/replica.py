@@ -93,6 +93,7 @@ class Told(msgspec.Struct, frozen=True, tag='told', omit_defaults=True):
     index: int
     is_shut_down: bool = False
     is_taken: bool = False
+    site: str = ''
 
 
 class DoneAlone(msgspec.Struct, frozen=True, tag='done_alone'):
@@ -256,6 +257,8 @@ class Replica:
         """As the ledger last said. After a restart, no entry is applied until somebody leads."""
         self.is_taken = told[-1].is_taken
         """Likewise, whether a person has control of this robot."""
+        self.site = told[-1].site
+        """Likewise, the hash of the team's world file; empty if none has been applied."""
         self.owed = {
             one.credit.task_id: one.credit for one in stored if isinstance(one, DoneAlone)
         }
@@ -619,9 +622,11 @@ class Replica:
     def _store_orders(self) -> None:
         """Write down the orders that must hold after a restart, before anybody leads."""
         duty = self.ledger.duty
-        orders = duty.is_shut_down, duty.control_of(self.raft.config.me) is not None
-        if orders != (self.is_shut_down, self.is_taken) and self.applied_index >= self._told:
-            self._told, (self.is_shut_down, self.is_taken) = self.applied_index, orders
+        site = duty.sites.current.file.sha256 if duty.sites else ''
+        orders = duty.is_shut_down, duty.control_of(self.raft.config.me) is not None, site
+        is_new = orders != (self.is_shut_down, self.is_taken, self.site)
+        if is_new and self.applied_index >= self._told:
+            self._told, (self.is_shut_down, self.is_taken, self.site) = self.applied_index, orders
             self._persist((Told(self._told, *orders),))
 
     def _continue_snapshot(self) -> None:
@@ -659,7 +664,7 @@ class Replica:
             records += map(DoneAlone, self.owed.values())
         if self.applied_index > self._told or ready.is_checkpoint:
             self._told = max(self._told, self.applied_index)
-            records.append(Told(self._told, self.is_shut_down, self.is_taken))
+            records.append(Told(self._told, self.is_shut_down, self.is_taken, self.site))
         self._saving[self._persist(records, ready.is_checkpoint)] = ready.sequence
 
     def _restore(self, snapshot: Snapshot) -> None:

@@ -95,3 +95,12 @@ def is_behind(config: CoordinatorConfig, ledger: Ledger) -> bool:
     """Whether the ledger has a version of the site that the configuration has not taken yet."""
     history = ledger.duty.sites
     return history is not None and history.current.number != config.site_version
+
+
+def is_in_use(config: CoordinatorConfig, ledger: Ledger, sha256: str) -> bool:
+    """Whether the configuration has the team's site, whose hash a robot has stored.
+
+    After a restart the ledger lacks its newest entries until somebody leads."""
+    history = ledger.duty.sites
+    file = history.current.file if history is not None else config.world_file
+    return not is_behind(config, ledger) and sha256 in ('', file and file.sha256)
