@@ -103,6 +103,11 @@ ONCE_FAILED_WITH_ORDERS = {
     23832: 'a load that was grasped for a task which was then cancelled went to another task',
     23884: 'a load stayed in a machine when its dead robot was carried away',
     24140: "a robot's late report overrode the operator's word that its load had left the site",
+    24210: "a restarted robot of a squad did not know a grasp away from its order's first stop",
+    24274: 'a load that the hands had come near was taken for the contents of the one in them',
+    24339: 'a robot that was to repeat an ingest stood in the way of the next claimant',
+    24464: "the checker held a takeover to a walk that only the first attempt's robot had made",
+    24595: 'two tasks waited for each other at the two slots of a group',
 }
 
 

@@ -82,6 +82,8 @@ class StationGuard:
         self._target = ''
         self._contents: dict[str, tuple[Pose2D, Pose2D]] = {}
         """What may travel with the robot, with where it and the hands were when first seen so."""
+        self._approached: dict[str, Pose2D] = {}
+        """What was seen beyond the hands, and has not moved since."""
         self._seen_empty: set[str] = set()
         self._caught: tuple[str, str] | None = None
         """The load that the hands close on and its station, until the skill reports a load."""
@@ -126,6 +128,7 @@ class StationGuard:
         if attempt != self._attempt:
             self._attempt, self._sources = attempt, set()
             self._contents, self._was_away, self._left_behind = {}, False, ''
+            self._approached = {}
         self._work, self._access, self._success = work, access_in(spec.parameters), None
         self._target, self._hindered_since, self._seen_empty = '', math.inf, set()
         self._caught = None
@@ -229,7 +232,7 @@ class StationGuard:
 
     def _note_contents(self, view: BodyView) -> None:
         """What is seen at the hands short of the destination travels with the robot, unless it has
-        stayed where it was while the hands moved."""
+        stayed where it was while the hands moved, or the hands have come to it."""
         hands, goals = hands_of(view), self._goals()
         near = {name: at for name, at in view.objects.items() if separation(at, hands) < OWN_M}
         self._contents = {
@@ -238,8 +241,15 @@ class StationGuard:
             if name in near
             and not 2 * separation(at, near[name]) < MOVED_M < separation(hands_at, hands)
         }
+        self._approached = {name: at for name, at in view.objects.items() if name not in near} | {
+            name: at
+            for name, at in self._approached.items()
+            if name in near and separation(at, near[name]) < MOVED_M
+        }
         self._was_away |= all(separation(hands, goal) > OWN_M for goal in goals)
         for name, at in near.items():
+            if name in self._approached:
+                continue
             if all(separation(at, goal) > OWN_M for goal in goals) and name not in view.held:
                 self._contents.setdefault(name, (at, hands))
 

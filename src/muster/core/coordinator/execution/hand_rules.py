@@ -18,7 +18,7 @@ from muster.core.ledger.loads.access import where_lying
 from muster.core.ledger.loads.table import Location
 from muster.core.ledger.task import Task
 from muster.core.load_kinds import speeds_after_steps
-from muster.core.loads import CARRY, LIES_AT_M, PICK, TO_ROBOT, UNNAMED
+from muster.core.loads import CARRY, LIES_AT_M, PICK, TO_ROBOT, UNNAMED, hint_for_skill
 from muster.core.stations import members_of, steps_of
 from muster.core.types import Cargo, HiddenLoads, Stop, TaskId, TaskSpec, TaskState, separation
 
@@ -120,6 +120,9 @@ class HandRules:
                 row = self._state.replica.ledger.loads.outermost(name)
                 if row is not None and (source := where_lying(row)):
                     yield source, name
+                # A squad's table lacks what only the group above knows.
+                hint = hint_for_skill(TaskSpec(kind=step.kind, parameters=step.parameters))
+                yield from ((spot, name) for spot in (hint.spots if hint else ()))
 
     def _container_at(self, place: str) -> str:
         """Return the load with contents that the table has at a place, or nothing."""

@@ -260,16 +260,18 @@ class ClaimTable:
         return NOT_THERE if knows_names and not {*visit.loads} <= {*station.loads} else ''
 
     def _yields(self, other: TaskId, task_id: TaskId, name: str) -> bool:
-        """Two tasks may each keep a claim on a station and need more of it, if a load was left
-        there. The older one then goes first, or they would wait for each other."""
+        """Two tasks may each keep a claim on a station or group and need more of it, if a load was
+        left there. The older one then goes first, or they would wait for each other."""
         state = self._state
-        if not (self._follows_moves and task_id in self._visits[name]):
-            return False
         job, is_younger = state.job_records.get(other), task_number(other) > task_number(task_id)
         wait = job.wait if job else None  # Its robot may be the one that waits.
-        if wait and not state.all_have(Feature.KEPT_FACTS):
-            wait = wait if state.tasks[other].state is TaskState.PENDING else None
-        return is_younger and wait is not None and (wait.blocked_by, wait.detail) == (name, IN_USE)
+        if not (self._follows_moves and is_younger and wait and wait.detail == IN_USE):
+            return False
+        if state.all_have(Feature.KEPT_FACTS):
+            awaited = members_of(wait.blocked_by, self._configs)
+        else:
+            awaited = [wait.blocked_by] * (state.tasks[other].state is TaskState.PENDING)
+        return name in awaited and any(task_id in self._visits[x] for x in awaited)
 
     def _candidates(self, task: Task, visit: Visit, earlier: Sequence[Visit]) -> list[str]:
         if station := stays_with(visit, earlier):

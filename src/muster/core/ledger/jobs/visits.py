@@ -20,6 +20,7 @@ from msgspec.structs import replace
 
 from muster.core.ledger.cargo import taken_in
 from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.steps import takes_picked_load
 from muster.core.ledger.loads.counts import change_stock, follow_moves, note_miss, take_unknown
 from muster.core.ledger.loads.history import newest_of
 from muster.core.ledger.loads.kits import wait_for_kit
@@ -238,7 +239,8 @@ def _followed(state: LedgerState, task: Task, visit: Visit, planned: Visit) -> V
     steps = steps_of(task.spec)
     status = steps[visit.step].status
     if visit.action == 'use':  # A takeover may repeat its step.
-        is_over = status in StepStatus.FINAL or visit.step < steps_done(task)
+        is_over = status in StepStatus.FINAL and not _may_lack_load(state, task, visit.step)
+        is_over |= visit.step < steps_done(task)
         station = '' if visit.is_over and not is_over else visit.station
         return replace(visit, is_over=is_over, station=station)
     if visit.is_over or status in _NOT_PERFORMED:
@@ -259,6 +261,13 @@ def _followed(state: LedgerState, task: Task, visit: Visit, planned: Visit) -> V
         (_assume_take if visit.action == 'take' else _assume_put)(state, task, visit)
         follow_moves(state, counted_at=visit.station if visit.is_sensed else '')
     return replace(visit, is_over=True, is_counted=True)
+
+
+def _may_lack_load(state: LedgerState, task: Task, index: int) -> bool:
+    """Return whether a command is done, and the mission still has the load that it was to take. A
+    person may have it repeated, while the robot stands in the way of any other claimant."""
+    is_done = steps_of(task.spec)[index].status == StepStatus.DONE and not task.state.is_final
+    return is_done and state.all_have(Feature.KEPT_FACTS) and takes_picked_load(state, task, index)
 
 
 def _amount(state: LedgerState, visit: Visit, planned: Visit) -> int:
