@@ -42,6 +42,8 @@ class Walker(Holder):
     overtaken_by: set[tuple[RobotId, float]] = field(default_factory=set)
     """The later requests that got a route to its goal while it waited."""
     waits_for: RobotId = ''
+    lacks_voter: RobotId = ''
+    """An absent member, for lack of which it was last kept out of an area without radio."""
     makes_room: bool = False
     trip: Trip = field(default_factory=Trip)
     state: PlanState = field(default_factory=PlanState)

@@ -210,7 +210,7 @@ def _code(finding: Finding) -> str:
 
 def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: bool) -> Cause:
     robot, stall = finding.walker.name, finding.stall
-    is_jam = False
+    is_jam, missing = False, ''
     if stall.cause is not None and stall.cause is not Immobility.WAITING:
         is_vehicle = finding.walker.is_vehicle
         state, advice, remedies = advice_for(robot, stall.cause, stall.detail, is_vehicle)
@@ -219,6 +219,8 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: b
         state = f'waits for {wait.words}' if stall.cause else 'gets no further'
         advice, remedies = _AFTER_WAITS.get(wait.kind, _JAMMED), _ends_of(wait, robot, stall.task)
         is_jam = wait.kind not in _AFTER_WAITS
+        if wait.kind is WaitKind.RADIO and (missing := finding.walker.lacks_voter):
+            advice = f'switch {missing} on, or take its task back'
     is_silent = stall.cause is Immobility.SILENT
     if is_silent and has_left:
         state, advice = (x.format(robot=robot) for x in _HAS_LEFT)
@@ -236,6 +238,7 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: b
     is_paused = stall.wait is not None and stall.wait.kind is WaitKind.PAUSE
     involved = (TEAM.name,) * (is_paused or condition is Condition.TEAM_PAUSED)
     involved += (finding.obstacle,) * bool(finding.obstacle and condition is Condition.WAITING)
+    involved += (missing,) * bool(missing)
     subject = subject_of(finding.walker)
     return cause_of(subject, what, advice, *remedies, code=code, facts=facts, involved=involved)
 

@@ -87,6 +87,7 @@ class CrossingRecords:
                     self.ending[name] = old
             elif old is None and (walker.pair or not _can_spare(report.radio, absent)):
                 coverage.refusals[name] = area.name, IS_PAIR if walker.pair else TOO_FEW
+                walker.lacks_voter = '' if walker.pair else min(absent, default='')
             elif old is None and not _can_spare(report.radio, {*absent, *records}):
                 walker.wait_for(min(records))
             elif old is None or (
