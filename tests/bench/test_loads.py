@@ -108,6 +108,7 @@ ONCE_FAILED_WITH_ORDERS = {
     24339: 'a robot that was to repeat an ingest stood in the way of the next claimant',
     24464: "the checker held a takeover to a walk that only the first attempt's robot had made",
     24595: 'two tasks waited for each other at the two slots of a group',
+    25562: 'a missed load that turned up elsewhere left a wrong count without an alert',
 }
 
 

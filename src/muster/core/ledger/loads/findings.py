@@ -87,13 +87,14 @@ def _enter_sighting(state: LedgerState, report: Cargo) -> None:
 
 
 def _note_doubt(state: LedgerState, report: Cargo) -> None:
-    if _casts_doubt(state, report):
+    if report.name not in state.loads.rows and _casts_doubt(state, report):
         station = state.stations[report.place]
         state.stations[report.place] = replace(station, misses=station.misses + 1)
 
 
 def leave_doubts_to_people(state: LedgerState, task: Task) -> None:
-    """An ended task looks for its load no more, so its misses raise their alert at once."""
+    """An ended task looks for its load no more, so its misses raise their alert at once. A
+    load that has turned up elsewhere may still be in the count."""
     for report in task.findings or () if state.all_have(Feature.KEPT_FACTS) else ():
         station = state.stations.get(report.place)
         if station and 0 < station.misses <= MOST_MISSES and _casts_doubt(state, report):
@@ -103,7 +104,7 @@ def leave_doubts_to_people(state: LedgerState, task: Task) -> None:
 def _casts_doubt(state: LedgerState, report: Cargo) -> bool:
     """Return whether a missed load may have been one of those that its station counts. Others may
     be hidden there, so only a person can correct the count."""
-    is_missed = report.event == LoadEvent.ABSENT and report.name not in state.loads.rows
+    is_missed = report.event == LoadEvent.ABSENT
     is_reported = state.stations[report.place].config.is_reported
     return is_missed and has_unknown(state, report.place) and not is_reported
 
