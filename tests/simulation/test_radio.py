@@ -140,3 +140,18 @@ def test_each_bound_is_checked(is_marked, speed, seconds, says):
     found = ''.join(stay.offence(at, speed * (at in seconds), marks) for at in range(80))
     assert says in found
     assert bool(found) == bool(says)
+
+
+def test_a_robot_that_cannot_be_spared_for_a_crossing_has_the_missing_member_named(tmp_path):
+    with site(tmp_path, marked()) as team:
+        team.switch_off('r3')
+        team.run(10)
+        team.client.submit('go_to', ['east'], robot='r1')
+
+        def stuck():
+            return [one for one in team.client.alerts() if one.code == 'robot_stuck']
+
+        team.run_until(stuck, 120)
+        assert [(one.subject, one.involved) for one in stuck()] == [('r1', ('r3',))]
+        team.switch_on('r3')
+        team.run_until(lambda: team.pose('r1').x > 13, 120)
