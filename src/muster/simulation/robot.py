@@ -88,7 +88,7 @@ from muster.simulation.referees.referee import Referee
 
 SEARCH_STEPS = 20
 """Of the search for a better plan: enough to find trades in so small a team."""
-LEAST_CHARGE_S, LONG_STEP_S = 0.002, 0.02
+LEAST_CHARGE_S, LONG_STEP_S = 0.002, 0.04
 """[s] up to which counted work is added up before it takes time, and from which it is noted."""
 
 
