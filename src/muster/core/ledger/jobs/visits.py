@@ -239,7 +239,7 @@ def _followed(state: LedgerState, task: Task, visit: Visit, planned: Visit) -> V
     steps = steps_of(task.spec)
     status = steps[visit.step].status
     if visit.action == 'use':  # A takeover may repeat its step.
-        is_over = status in StepStatus.FINAL and not _may_lack_load(state, task, visit.step)
+        is_over = status in StepStatus.FINAL and not _may_be_repeated(state, task, visit.step)
         is_over |= visit.step < steps_done(task)
         station = '' if visit.is_over and not is_over else visit.station
         return replace(visit, is_over=is_over, station=station)
@@ -263,7 +263,7 @@ def _followed(state: LedgerState, task: Task, visit: Visit, planned: Visit) -> V
     return replace(visit, is_over=True, is_counted=True)
 
 
-def _may_lack_load(state: LedgerState, task: Task, index: int) -> bool:
+def _may_be_repeated(state: LedgerState, task: Task, index: int) -> bool:
     """Return whether a command is done, and the mission still has the load that it was to take. A
     person may have it repeated, while the robot stands in the way of any other claimant."""
     is_done = steps_of(task.spec)[index].status == StepStatus.DONE and not task.state.is_final
