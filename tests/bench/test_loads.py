@@ -108,7 +108,10 @@ ONCE_FAILED_WITH_ORDERS = {
     24339: 'a robot that was to repeat an ingest stood in the way of the next claimant',
     24464: "the checker held a takeover to a walk that only the first attempt's robot had made",
     24595: 'two tasks waited for each other at the two slots of a group',
+    25525: 'a load that a person took out of the closing hands stayed in the count of its slot',
     25562: 'a missed load that turned up elsewhere left a wrong count without an alert',
+    26015: "of two robots that grasped together, one took the other's load for its own",
+    26322: 'a wrong count raised no alert while the task that had missed its load waited',
 }
 
 

@@ -6,10 +6,12 @@
 import pytest
 from tests.loads.plant import carried_past, done, ended, move, places, plant, step
 
-from muster.core.types import TaskState, separation
+from muster.core.types import Pose2D, TaskState, separation
 from muster.execution.safeguards.load_tracker import LoadTracker
+from muster.execution.skills import BodyView, Twist2D
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.skills import carry_parcel, pick_drop
+from muster.skills.handling.identity import caught_load
 
 CLUMSY = {'failed_grasps': 0.3, 'wrong_grasps': 0.3, 'slips_per_m': 0.1, 'grasp_s': 1}
 
@@ -46,6 +48,15 @@ def test_hands_that_always_catch_the_neighbour_deliver_nothing(tmp_path):
         record = ended(team, move(team, 'conveyor', 'press', 'a', retries=0))
         assert team.mishaps['wrong grasps'] and places(team)['b'] != 'press'
         assert (record.state is TaskState.DONE) == (places(team)['a'] == 'press')
+
+
+@pytest.mark.parametrize('wanted', ['mine', 'theirs'])
+def test_a_load_that_a_teammate_lifts_at_the_same_time_is_not_the_one_caught(wanted):
+    before = dict.fromkeys(('mine', 'theirs'), Pose2D(0.5, 0))
+    after = {'mine': Pose2D(0.3, 0), 'theirs': Pose2D(0.8, 0)}
+    senses = {'objects': after, 'neighbours': (Pose2D(1.1, 0),), 'is_holding': True}
+    body = BodyView(0.0, Pose2D(0, 0), Twist2D(), 1.0, is_fallen=False, **senses)
+    assert caught_load(body, before, wanted, ()) == 'mine'
 
 
 def test_hands_that_hold_an_unrecognised_thing_go_back_for_the_load(tmp_path, monkeypatch):

@@ -408,8 +408,8 @@ class StationGuard:
         return _ended(work, Outcome.TASK_FAILED, detail)
 
     def _follow_grasp(self, step: SkillStep, work: Execution, view: BodyView) -> None:
-        """Report a load that the hands have taken out of a station, and lost before the skill has
-        reported it. A further grasp or the end of the step shows that the skill has given up."""
+        """Report a load that has left its station during a grasp, and that the skill has not
+        reported. A further grasp or the end of the step shows that the skill has given up."""
         if work.cargo is not None:
             return
         if self._caught is not None:
@@ -419,7 +419,8 @@ class StationGuard:
             if is_held or not (step.grip or step.outcome is not None):
                 return
             at = view.objects.get(name)
-            if self._has_held and (at is None or self._station_at(at) != station):
+            is_gone = self._has_held if at is None else self._station_at(at) != station
+            if is_gone and (self._has_held or not (at and _is_beside_teammate(at, view))):
                 # The sighting names one of the loads that the station counts.
                 self._tracker.report_finding(work, LoadEvent.SEEN, name, station)
                 self._tracker.report_finding(work, LoadEvent.ABSENT, name, station)

@@ -90,6 +90,11 @@ def _upright_neighbours(body: BodyView) -> list[Pose2D]:
     return [x for x in body.neighbours if all(separation(x, at) > SAME_M for at in fallen)]
 
 
+def _is_nearer_to_teammate(load: Pose2D, body: BodyView) -> bool:
+    own_m = separation(load, body.pose)
+    return any(separation(load, other) < own_m for other in _upright_neighbours(body))
+
+
 def caught_load(
     body: BodyView, before: Mapping[str, Pose2D], wanted: str, kept: Container[str]
 ) -> str:
@@ -106,6 +111,8 @@ def caught_load(
     names = sorted(moved, key=lambda name: name != wanted)
     at_hands = (x for x in names if x == wanted or separation(near[x], body.pose) < IN_HANDS_M)
     if stirred := [name for name in at_hands if moved[name] > STIRRED_M]:
+        # A teammate may have grasped at the same time.
+        stirred = [x for x in stirred if not _is_nearer_to_teammate(near[x], body)] or stirred
         most = max(stirred, key=moved.__getitem__)
         # The contents of a container move with it.
         is_beside = wanted in stirred and separation(near[wanted], near[most]) < SAME_M

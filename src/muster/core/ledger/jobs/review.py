@@ -485,6 +485,8 @@ class _Review:
             self._state.job_records[task.id] = replace(self._state.job_records[task.id], wait=wait)
             return
         self._state.set_job_wait(task.id, wait)
+        if wait is not None:
+            leave_doubts_to_people(self._state, task)
         robot = task.robot if task.is_held else ''
         if wait is None:
             self._changes.append(Change('task_unblocked', task.id, task.attempt, robot))

@@ -93,8 +93,8 @@ def _note_doubt(state: LedgerState, report: Cargo) -> None:
 
 
 def leave_doubts_to_people(state: LedgerState, task: Task) -> None:
-    """An ended task looks for its load no more, so its misses raise their alert at once. A
-    load that has turned up elsewhere may still be in the count."""
+    """A task that has ended or waits does not look for its load, so its misses raise their alert
+    at once. A load that has turned up elsewhere may still be in the count."""
     for report in task.findings or () if state.all_have(Feature.KEPT_FACTS) else ():
         station = state.stations.get(report.place)
         if station and 0 < station.misses <= MOST_MISSES and _casts_doubt(state, report):
