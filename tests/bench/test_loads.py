@@ -110,6 +110,7 @@ ONCE_FAILED_WITH_ORDERS = {
     24595: 'two tasks waited for each other at the two slots of a group',
     25525: 'a load that a person took out of the closing hands stayed in the count of its slot',
     25562: 'a missed load that turned up elsewhere left a wrong count without an alert',
+    25713: 'the checker blamed a robot that put a load back into a slot that a fall had filled',
     26015: "of two robots that grasped together, one took the other's load for its own",
     26322: 'a wrong count raised no alert while the task that had missed its load waited',
 }

@@ -80,6 +80,8 @@ class Shop(VirtualTeam, Judge):
         self.crew, self.agenda = Crew(self._rehearsal, self._stage), self.simulation.agenda
         self.parcels = self.simulation.terrain.parcels
         self.overfilled: list[str] = []
+        self._lifted: dict[str, tuple[str, set[str]]] = {}
+        """Where each load was last grasped, and what lay there. Putting it back adds nothing."""
         self.pressed_twice: list[str] = []
         self._pressed: dict[tuple[str, str], list[Task]] = {}
         """By machine and load: the orders that have had it work on that."""
@@ -159,7 +161,12 @@ class Shop(VirtualTeam, Judge):
         station = self._stage.team.stations.get(place)
         if move.how == 'person':  # They may have put it back among the blanks.
             self._pressed = {k: x for k, x in self._pressed.items() if k[1] != move.name}
-        if move.how == 'release' and station and len(self.lying_in(place)) > station.capacity:
+        if move.how == 'grasp':
+            source = place_at(self.simulation, move.before)
+            self._lifted[move.name] = source, {move.name, *self.lying_in(source)}
+        if move.how != 'release' or not station or len(self.lying_in(place)) <= station.capacity:
+            return
+        if self._lifted.get(move.name) != (place, set(self.lying_in(place))):
             self.overfilled.append(f'{place} holds {", ".join(self.lying_in(place))}')
 
     def tick(self, seconds: float) -> None:
