@@ -211,27 +211,26 @@ def test_people_learn_in_time_of_a_stopped_robot_in_an_area_that_closes(tmp_path
         assert not 2 < team.pose('r1').x < 12
 
 
-@pytest.mark.parametrize('is_removed', [True, False])
-def test_a_restarted_robot_without_a_leader_warns_only_of_areas_of_the_teams_site(
-    tmp_path, set_zone, is_removed
+@pytest.mark.parametrize('had_area', [True, False])
+@pytest.mark.parametrize('has_area', [True, False])
+def test_a_restarted_robot_without_a_leader_warns_of_the_areas_of_the_teams_site(
+    tmp_path, set_zone, had_area, has_area
 ):
-    world = HALL | {'areas': {'crane': area()}}
-    file = team_file(tmp_path, world, start=[7, 0, 1.5])
+    old, new = (HALL | {'areas': {'crane': area()} if x else {}} for x in (had_area, has_area))
+    file = team_file(tmp_path, old, start=[7, 0, 1.5])
     given = json.loads(file.read_text())
     given['robots'].append({'name': 'r2', 'start': [0, 0, 0]})
     file.write_text(json.dumps(given))
-    (tmp_path / 'new.yaml').write_text(json.dumps(HALL))
+    (tmp_path / 'new.yaml').write_text(json.dumps(new | {'bounds': [-9, -9, 30, 9]}))
     with VirtualTeam(file, start=AT_14 - 90) as team:
         team.client.estop('r1')
         team.client.apply_site(tmp_path / 'new.yaml')
-        if not is_removed:
-            team.client.apply_site(tmp_path / 'world.yaml')
         team.run(10)
         team.cut_power('r2')
         team.switch_off('r1')
         team.switch_on('r1')
         team.run(AT_14 + 5 - team.now)
-        assert bool(caught(team)) != is_removed
+        assert bool(caught(team)) == has_area
 
 
 @pytest.mark.parametrize('is_shut_in', [True, False])

@@ -36,7 +36,7 @@ from muster.core.coordinator.base.events import (
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
-from muster.core.coordinator.base.sites import SiteLibrary, SitePrepared, is_in_use
+from muster.core.coordinator.base.sites import SiteLibrary, SitePrepared
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.views import (
     DiskView,
@@ -487,7 +487,9 @@ class Coordinator:
         # A robot that was dismissed while it was off learns that late, but gets no lease.
         is_member = self.lease.expires_at() > -math.inf and not self.replica.has_left
         self._position_alert.sensed(report, now.work, is_member)
-        if event.floor is not None and is_in_use(self.config, self.ledger, self.replica.site):
+        sites = self.replica.sites
+        has_site = sites is None or sites.current.number == self.config.site_version
+        if event.floor is not None and has_site:
             self._area_alert.sensed(report, now)
         if self.config.archive_s:
             self._outbox.archive(self._time_sheet.sensed(event))
@@ -519,9 +521,9 @@ class Coordinator:
             self._outbox.archive(self._history.record(self.ledger, result, index, is_top))
 
     def _follow_site(self) -> None:
-        """Switch to the ledger's version of the site, if the robot has that ready."""
-        history = self.ledger.duty.sites
-        if history is None or (site := self.sites.switch(self.config, self.ledger)) is None:
+        """Switch to the team's version of the site, if the robot has that ready."""
+        history = self.replica.sites
+        if history is None or (site := self.sites.switch(self.config, history)) is None:
             return
         self._outbox.switch_site(SwitchSite(site, history.former_names))
         self._rerouting.site_changed()

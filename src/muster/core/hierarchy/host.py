@@ -299,7 +299,7 @@ class Host:
 
     def needed_sites(self, now: float) -> tuple[ModelFile, ...]:
         """The world files that the driver is to fetch and read, the most urgent first."""
-        files = self.sites.needed([one.ledger for one in self.replicas.values()], now)
+        files = self.sites.needed([one.sites for one in self.replicas.values()], now)
         return tuple(one for one in files if one.sha256 not in self.sites.prepared)
 
     def needed_results(self) -> tuple[ModelFile, ...]:

@@ -62,6 +62,7 @@ from muster.core.raft.messages import (
     Vote,
 )
 from muster.core.raft.node import NotLeaderError, RaftNode
+from muster.core.site_versions import SiteHistory
 from muster.core.types import (
     UNREADABLE,
     GroupId,
@@ -93,7 +94,8 @@ class Told(msgspec.Struct, frozen=True, tag='told', omit_defaults=True):
     index: int
     is_shut_down: bool = False
     is_taken: bool = False
-    site: str = ''
+    sites: SiteHistory | None = None
+    """None if they have not changed since an earlier record."""
 
 
 class DoneAlone(msgspec.Struct, frozen=True, tag='done_alone'):
@@ -257,8 +259,7 @@ class Replica:
         """As the ledger last said. After a restart, no entry is applied until somebody leads."""
         self.is_taken = told[-1].is_taken
         """Likewise, whether a person has control of this robot."""
-        self.site = told[-1].site
-        """Likewise, the hash of the team's world file; empty if none has been applied."""
+        self._told_sites = next((one.sites for one in reversed(told) if one.sites), None)
         self.owed = {
             one.credit.task_id: one.credit for one in stored if isinstance(one, DoneAlone)
         }
@@ -619,14 +620,19 @@ class Replica:
             self._continue_snapshot()
         return True
 
+    @property
+    def sites(self) -> SiteHistory | None:
+        """The versions of the team's site, also while a restarted robot's ledger lacks some."""
+        return self.ledger.duty.sites if self.applied_index >= self._told else self._told_sites
+
     def _store_orders(self) -> None:
         """Write down the orders that must hold after a restart, before anybody leads."""
         duty = self.ledger.duty
-        site = duty.sites.current.file.sha256 if duty.sites else ''
-        orders = duty.is_shut_down, duty.control_of(self.raft.config.me) is not None, site
-        is_new = orders != (self.is_shut_down, self.is_taken, self.site)
+        orders = duty.is_shut_down, duty.control_of(self.raft.config.me) is not None, duty.sites
+        is_new = orders != (self.is_shut_down, self.is_taken, self._told_sites)
         if is_new and self.applied_index >= self._told:
-            self._told, (self.is_shut_down, self.is_taken, self.site) = self.applied_index, orders
+            self._told = self.applied_index
+            self.is_shut_down, self.is_taken, self._told_sites = orders
             self._persist((Told(self._told, *orders),))
 
     def _continue_snapshot(self) -> None:
@@ -664,7 +670,8 @@ class Replica:
             records += map(DoneAlone, self.owed.values())
         if self.applied_index > self._told or ready.is_checkpoint:
             self._told = max(self._told, self.applied_index)
-            records.append(Told(self._told, self.is_shut_down, self.is_taken, self.site))
+            sites = self._told_sites if ready.is_checkpoint else None
+            records.append(Told(self._told, self.is_shut_down, self.is_taken, sites))
         self._saving[self._persist(records, ready.is_checkpoint)] = ready.sequence
 
     def _restore(self, snapshot: Snapshot) -> None:

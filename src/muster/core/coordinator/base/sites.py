@@ -15,7 +15,8 @@ When the site changes, each robot acts by its situation:
 - In a lift: Takes new zones, doors and lifts at the end of the ride.
 - Away, new or restarted: Gets the file from a teammate, and stands until it has it. If that takes
   long, it raises `site_outdated`.
-- Without a leader: Keeps the version that it has. It walks only if it senses its teammates.
+- Without a leader: Keeps the version that it last knew, also after a restart. It walks only if it
+  senses its teammates.
 
 Held floor is recorded as geometry, so robots do not touch even while they have different versions.
 A new zone admits one robot at a time only once all robots have switched.
@@ -28,6 +29,7 @@ import msgspec
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.ledger.ledger import Ledger
 from muster.core.model_versions import ModelFile
+from muster.core.site_versions import SiteHistory
 
 ANNOUNCED_S = 120.0
 """[s] after an operator's last request for which a robot keeps that file ready."""
@@ -67,24 +69,27 @@ class SiteLibrary:
         self._announced.pop(file, None)
         self._announced = dict([*self._announced.items(), (file, now)][-MOST_ANNOUNCED:])
 
-    def needed(self, ledgers: list[Ledger], now: float) -> tuple[ModelFile, ...]:
+    def needed(self, histories: list[SiteHistory | None], now: float) -> tuple[ModelFile, ...]:
         """Return the files to have ready, the most urgent first, and forget all others."""
-        current = [one.duty.sites.current.file for one in ledgers if one.duty.sites is not None]
+        current = [one.current.file for one in histories if one is not None]
         recent = [file for file, at in self._announced.items() if now - at < ANNOUNCED_S]
         files = {file.sha256: file for file in (*current, *reversed(recent))}
         self.prepared = {key: one for key, one in self.prepared.items() if key in files}
         return tuple(files.values())
 
-    def next_for(self, config: CoordinatorConfig, ledger: Ledger) -> SitePrepared | None:
-        """Return what the robot has of the ledger's version, if the configuration has another."""
-        history = ledger.duty.sites
+    def next_for(
+        self, config: CoordinatorConfig, history: SiteHistory | None
+    ) -> SitePrepared | None:
+        """Return what the robot has of the newest version, if the configuration has another."""
         if history is None or history.current.number == config.site_version:
             return None
         return self.prepared.get(history.current.file.sha256)
 
-    def switch(self, config: CoordinatorConfig, ledger: Ledger) -> SitePrepared | None:
-        """Bring a configuration up to the ledger's version. Returns that if it has changed."""
-        site, history = self.next_for(config, ledger), ledger.duty.sites
+    def switch(
+        self, config: CoordinatorConfig, history: SiteHistory | None
+    ) -> SitePrepared | None:
+        """Bring a configuration up to the newest version. Returns that if it has changed."""
+        site = self.next_for(config, history)
         if site is None or site.config is None or history is None:
             return None
         config.take_site(site.config, history)
@@ -95,12 +100,3 @@ def is_behind(config: CoordinatorConfig, ledger: Ledger) -> bool:
     """Whether the ledger has a version of the site that the configuration has not taken yet."""
     history = ledger.duty.sites
     return history is not None and history.current.number != config.site_version
-
-
-def is_in_use(config: CoordinatorConfig, ledger: Ledger, sha256: str) -> bool:
-    """Whether the configuration has the team's site, whose hash a robot has stored.
-
-    After a restart the ledger lacks its newest entries until somebody leads."""
-    history = ledger.duty.sites
-    file = history.current.file if history is not None else config.world_file
-    return not is_behind(config, ledger) and sha256 in ('', file and file.sha256)

@@ -45,7 +45,7 @@ class SiteAlerts:
             self._set(self._unknown_closures(), 'all lanes are known')
 
     def _lack(self) -> str:
-        site = self._library.next_for(self._config, self._ledger)
+        site = self._library.next_for(self._config, self._ledger.duty.sites)
         if site is not None:
             return f"it cannot use the team's version of the site: {site.flaw}"
         return (

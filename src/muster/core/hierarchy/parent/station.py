@@ -215,9 +215,9 @@ class Station:
             )
 
     def _follow_site(self) -> None:
-        if self._sites.switch(self.config, self.ledger) is not None:
+        if self._sites.switch(self.config, self.replica.sites) is not None:
             for config in self._squads:
-                self._sites.switch(config, self.ledger)
+                self._sites.switch(config, self.replica.sites)
             if self.directorate is not None:
                 self.directorate.site_changed()
 
