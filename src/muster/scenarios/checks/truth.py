@@ -21,7 +21,7 @@ from muster.core.membership.clocks import TOLERANCE_S
 from muster.core.stations import OUT_OF_SERVICE
 from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, StepStatus, TaskId, separation
 from muster.execution.people.memory import KEEP_S
-from muster.execution.senses.inputs import BATTERY
+from muster.execution.senses.inputs import BATTERY, SIGHTINGS
 from muster.execution.skills import SkillStep
 from muster.scenarios.checks.orders import Orders, lane_name
 from muster.scenarios.checks.track import Track
@@ -350,7 +350,9 @@ class Truth:
         camera = body.sensors.camera
         is_blind = camera is not None and camera.is_blind(body.has_scanner)
         is_blind = is_blind or body.sensors.lacks_people
-        lacks_news = is_blind or any(x.withholds_news for x in body.input_faults)
+        # Sightings come only while a skill asks for them, so their lack makes no robot unfit.
+        faults = (x for x, (source, _) in body.input_faults.items() if source != SIGHTINGS)
+        lacks_news = is_blind or any(x.withholds_news for x in faults)
         is_impaired = lacks_news and bool(body.unfit_reason)
         # After a start, the wait for the first picture can end before the next look.
         has_started = self.held(name, Fact.SILENT, within_s=PERIOD_S) and robot.is_up
