@@ -442,3 +442,18 @@ def test_a_stopped_robot_that_is_lost_stays_unevacuated_and_its_silence_begins_t
             assert 'evacuation_incomplete:r3' in {one.id for one in alerts}
             starts.update(x.since for x in plant.client.incidents() if x.id == 'silent:r3')
         assert lost_at <= min(starts - {0.0}) < lost_at + 15
+
+
+@pytest.mark.parametrize('code', ['floor_blocked', 'tasks_blocked'])
+def test_a_silent_vehicle_is_one_incident_whichever_alert_ends_first(code):
+    holds_up = alert(code, 'cart', kind='vehicle', condition='silent')
+    unfit = alert('vehicle_unfit', 'cart', kind='vehicle')
+    for alerts in [unfit], [holds_up, unfit], [holds_up]:
+        assert [x.id for x in incidents(alerts, known(team()))] == ['vehicle_unfit:cart']
+    broker = alert('broker_unreachable', 'team', kind='team')
+    assert [x.cause for x in incidents([holds_up, broker], known(team()))] == [broker.code]
+
+
+def test_a_robot_that_cannot_be_spared_is_part_of_the_silence_of_the_other():
+    stuck = alert('robot_stuck', 'r2', condition='waiting', involved=('r1',))
+    assert [x.id for x in incidents([stuck], known(team(lost=['r1'])))] == ['silent:r1']

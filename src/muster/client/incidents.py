@@ -298,9 +298,11 @@ def _was_stopped_with_all(robot: RobotId, state: TeamState) -> bool:
 def _stated(alerts: Iterable[Alert]) -> Iterator[tuple[str, RobotId]]:
     """Yield the states that alerts ascribe to robots. An alert outlasts its state by a moment, and
     a stuck robot's changes its code when others begin to wait. Neither is a new incident."""
-    for one in (x for x in alerts if x.code in STANDS and x.subject_kind == 'robot'):
-        cause = _STATED.get(one.condition)
-        if cause == 'robot_stuck' and one.wait and one.wait.kind is WaitKind.HELP:
+    for one in (x for x in alerts if x.code in STANDS):
+        cause = _STATED.get(one.condition) if one.subject_kind == 'robot' else None
+        if one.subject_kind == 'vehicle' and one.condition in ('silent', 'unfit'):
+            yield 'vehicle_unfit', one.subject
+        elif cause == 'robot_stuck' and one.wait and one.wait.kind is WaitKind.HELP:
             yield NEEDS_HELP, one.subject
         elif cause and cause != one.code and not _barrier_of(one):
             yield cause, one.subject

@@ -206,7 +206,7 @@ INHIBITIONS = (
     Inhibition(('fallen',), _UNHEARD),
     Inhibition(('silent',), (*STANDS, *_LACKS_TEAM, 'unfit')),
     Inhibition(('silent',), ('building_unknown',), 'raiser'),
-    Inhibition(('silent',), ('dead_spot', 'no_leader'), 'involved'),
+    Inhibition(('silent',), ('dead_spot', 'no_leader', 'robot_stuck'), 'involved'),
     Inhibition(('storage_failed', 'ledger_unreadable', 'name_taken', 'other_release'), _UNHEARD),
     Inhibition(('shut_down',), ('silent', 'team_paused', 'no_leader'), 'any'),
     Inhibition(('no_leader',), ('task_keeps_restarting', 'site_outdated'), 'any'),

@@ -158,9 +158,7 @@ class ProgressService:
                 subject_of(walkers[name]),
                 f'{NOT_ALL}. {name} {why}',
                 remedies,
-                facts=Facts(
-                    Condition.SILENT if walkers[name].is_silent else Condition.NOT_EVACUATED
-                ),
+                facts=Facts(self._condition_of(walkers[name])),
             )
             for name, (why, remedies) in missing.items()
         )
@@ -168,6 +166,15 @@ class ProgressService:
         text = '. '.join([NOT_ALL, *lines]) if lines else ''
         remedies = tuple(x for one in causes for x in one.remedies)
         return Warn(EVACUATION, bool(causes), text, True, remedies, causes)
+
+    def _condition_of(self, walker: Walker) -> Condition:
+        """Return the state that keeps a robot from evacuating."""
+        if walker.is_silent:
+            return Condition.SILENT
+        cause = self.monitor.stall_of(walker.name).cause
+        if cause in (Immobility.UNFIT, Immobility.PAUSED) and not walker.is_vehicle:
+            return Condition[cause.name]
+        return Condition.NOT_EVACUATED
 
 
 def _with_steps(line: Cause, ledger: Ledger) -> Cause:

@@ -242,9 +242,13 @@ class ProgressMonitor:
         before, changed_at = self._unheard.get(walker.name, (0.0, -math.inf))
         return before if walker.heard_at <= changed_at else walker.heard_at
 
+    def stall_of(self, robot: RobotId) -> Stall:
+        """Return how long a robot or a vehicle has made no progress, and why."""
+        return self._stalls.get(robot, MOVING)
+
     def has_stood(self, robot: RobotId) -> bool:
         """Whether a robot or a vehicle has made no progress for a while."""
-        return self._stalls.get(robot, MOVING).seconds >= STALL_S
+        return self.stall_of(robot).seconds >= STALL_S
 
     def _overdue(self, robot: RobotId, roadmap: Roadmap) -> Stall:
         if robot in self._vehicles:
