@@ -13,10 +13,11 @@ from muster.core.hierarchy.restored_ledger import restored_ledger
 from muster.core.ledger import commands as c
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.features import SUPPORTED, Feature
+from muster.core.ledger.jobs.claims import IN_USE
 from muster.core.loads import access_in
 from muster.core.stations import MOST_MISSES
 from muster.core.types import Cargo, FindLoad, Pose2D, ReportStation, Stop, TaskSpec, TaskState
-from muster.core.waits import WaitKind
+from muster.core.waits import Wait, WaitKind
 
 FULL, REPORTED = {'count': 1}, {'is_reported': True}
 
@@ -382,3 +383,20 @@ def test_a_miss_raises_its_alert_once_its_task_looks_no_more():
     assert line.ledger.stations['shelf'].misses > MOST_MISSES
     line.ask(ReportStation, 'shelf', 'ready', count=1)
     assert not line.ledger.stations['shelf'].misses
+
+
+def test_tasks_that_wait_for_each_others_stations_raise_an_alert():
+    line = Line(press={}, oven={}, lathe={})
+    tasks = {
+        name: line.submit(step('pick', 'bench'), step('drop', name), step('pick', name))
+        for name in ('press', 'oven', 'lathe')
+    }
+
+    def cancellable():
+        causes = StationAlerts().lines(line.ledger, 0, 0, 0)
+        return [remedy.arguments['task_id'] for one in causes for remedy in one.remedies]
+
+    for holder, awaited in ('lathe', 'press'), ('press', 'oven'), ('oven', 'press'):
+        assert not cancellable()
+        line.ledger.set_job_wait(tasks[holder], Wait(WaitKind.STATION, awaited, IN_USE))
+    assert cancellable() == [tasks['press'], tasks['oven']]

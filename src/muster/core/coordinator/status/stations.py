@@ -13,7 +13,7 @@ from functools import partial
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from muster.core.alerts import TEAM, Cause, Subject, cause_of
+from muster.core.alerts import MOST_NAMED, TEAM, Cause, Subject, cause_of
 from muster.core.conditions import values_needed
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.geometry import segments, to_segment
@@ -208,6 +208,7 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Cause]:
         )
         remedies = (remedy,) if wait.detail == 'full' else ()
         yield _blocked(Subject('station', name), f'tasks wait for {wait.words}', advice, *remedies)
+    yield from _about_deadlocks(ledger)
     for name, station in ledger.stations.items():
         if words := _trouble(name, station, ledger, at):
             buttons = _command_remedies(name, station)
@@ -218,6 +219,36 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Cause]:
         if entry.failures > MOST_MISSES:
             what = f'the tasks of the schedule {name} keep failing'
             yield _blocked(Subject('schedule', name), what, 'see `muster tasks`')
+
+
+def _about_deadlocks(ledger: Ledger) -> Iterator[Cause]:
+    """The rules of claims allow no cycle, so one that arises needs a person."""
+    jobs = ledger.job_records.active().items()
+    awaited = {
+        task_id: job.wait.blocked_by
+        for task_id, job in jobs
+        if job.wait and (job.wait.kind, job.wait.detail) == (WaitKind.STATION, IN_USE)
+    }
+    if len(awaited) < 2:
+        return
+    table, configs = ClaimTable(ledger), ledger.station_configs()
+    blockers = {
+        task_id: {x for one in members_of(name, configs) for x in table.claimants(one)} - {task_id}
+        for task_id, name in awaited.items()
+    }
+    stuck = {task_id for task_id, others in blockers.items() if others}
+    while True:
+        holders = {one for task_id in stuck for one in blockers[task_id]}
+        if (rest := {x for x in stuck & holders if blockers[x] <= stuck}) == stuck:
+            break
+        stuck = rest
+    if tasks := sorted(stuck)[:MOST_NAMED]:
+        yield _blocked(
+            Subject('station', awaited[tasks[0]]),
+            f'{" and ".join(tasks)} each wait for a station that another of them has claimed',
+            'cancel one of them, and revive it',
+            *(Remedy(f'Cancel {one}', 'cancel', {'task_id': one}) for one in tasks),
+        )
 
 
 def _named_needs(ledger: Ledger, task_id: TaskId, wait: Wait) -> Iterator[str]:
