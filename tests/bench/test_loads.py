@@ -113,6 +113,7 @@ ONCE_FAILED_WITH_ORDERS = {
     25713: 'the checker blamed a robot that put a load back into a slot that a fall had filled',
     26015: "of two robots that grasped together, one took the other's load for its own",
     26322: 'a wrong count raised no alert while the task that had missed its load waited',
+    26956: 'the checker forgot that a person had moved a load to another slot of its source',
 }
 
 

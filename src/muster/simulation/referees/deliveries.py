@@ -58,6 +58,8 @@ class _Seen:
     """By step that has reported a delivery; empty if that was true."""
     drops: dict[int, str] = field(default_factory=dict)
     """The same for drops without a stop."""
+    placed: dict[str, Pose2D] = field(default_factory=dict)
+    """Where the task has taken loads up that a person had moved last."""
     fetched: dict[int, str] = field(default_factory=dict)
     """The load that each step has taken up last."""
     further: dict[int, str] = field(default_factory=dict)
@@ -89,6 +91,8 @@ class DeliveryChecker(Checker):
             self._tasks[self._last_task[robot]].origins.setdefault(name, self._parcels.poses[name])
         # A person may take a load in the moment between its release and the skill's report.
         was_set_down = not robot and self._moved_by.get(name) in self._tasks
+        if work is not None and self._moved_by.get(name) == '':
+            self._tasks[work.task_id].placed[name] = self._parcels.poses[name]
         self._moved_by[name] = work.task_id if work is not None else ''
         if work is None and (was_set_down or self._parcels.holders_of(name)):
             self._received_at[name] = self._parcels.poses[name]
@@ -182,7 +186,7 @@ class DeliveryChecker(Checker):
             source = None if is_inherited else seen.sources[pick]
             origins = {x: parcels.poses[x] for x in there if x in parcels.poses}
             origins |= seen.origins | self._revived_by(task).origins
-            came = ((x, LoadState(at)) for x, at in origins.items())
+            came = ((x, LoadState(at)) for x, at in (*origins.items(), *seen.placed.items()))
             wanted = own_loads(name, source, came, self._run.pose_error_m)
             wanted.update(() if name else seen.delivered | self._revived_by(task).delivered)
             # A pick without a name takes the container that its mission has filled there.
