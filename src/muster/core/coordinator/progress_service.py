@@ -48,6 +48,7 @@ COMPILING = (
     'ends by itself within minutes; to avoid it, run `muster prepare` before the first start'
 )
 NOT_ALL = 'not every robot can evacuate'
+_OWN_STATES = (Immobility.FALLEN, Immobility.STOPPED, Immobility.UNFIT, Immobility.PAUSED)
 
 
 class ProgressService:
@@ -172,9 +173,7 @@ class ProgressService:
         if walker.is_silent:
             return Condition.SILENT
         cause = self.monitor.stall_of(walker.name).cause
-        if cause in (Immobility.UNFIT, Immobility.PAUSED) and not walker.is_vehicle:
-            return Condition[cause.name]
-        return Condition.NOT_EVACUATED
+        return Condition[cause.name] if cause and cause in _OWN_STATES else Condition.NOT_EVACUATED
 
 
 def _with_steps(line: Cause, ledger: Ledger) -> Cause:
