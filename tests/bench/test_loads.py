@@ -114,6 +114,7 @@ ONCE_FAILED_WITH_ORDERS = {
     26015: "of two robots that grasped together, one took the other's load for its own",
     26322: 'a wrong count raised no alert while the task that had missed its load waited',
     26956: 'the checker forgot that a person had moved a load to another slot of its source',
+    27500: 'a task kept the slot that another one needed to set down the load which it named',
 }
 
 

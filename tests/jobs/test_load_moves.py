@@ -16,7 +16,16 @@ from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.ledger.jobs.claims import IN_USE
 from muster.core.loads import access_in
 from muster.core.stations import MOST_MISSES
-from muster.core.types import Cargo, FindLoad, Pose2D, ReportStation, Stop, TaskSpec, TaskState
+from muster.core.types import (
+    Cargo,
+    FindLoad,
+    Pose2D,
+    ReportStation,
+    Step,
+    Stop,
+    TaskSpec,
+    TaskState,
+)
 from muster.core.waits import Wait, WaitKind
 
 FULL, REPORTED = {'count': 1}, {'is_reported': True}
@@ -400,3 +409,23 @@ def test_tasks_that_wait_for_each_others_stations_raise_an_alert():
         assert not cancellable()
         line.ledger.set_job_wait(tasks[holder], Wait(WaitKind.STATION, awaited, IN_USE))
     assert cancellable() == [tasks['press'], tasks['oven']]
+
+
+@pytest.mark.parametrize('has_set_out', [False, True])
+def test_a_task_gives_its_slot_to_the_one_that_holds_its_load(has_set_out):
+    line = Line(slot_1={'group': 'rack'}, slot_2={'group': 'rack'})
+    anywhere = Step(kind='drop', stops=(Stop('slot_1', group='rack'),))
+    holder = line.submit(step('pick', 'shelf'), anywhere)
+    named = line.submit(*move('T', 'shelf', 'slot_2'))
+    assert claims(line, named) == [('put', 'slot_2')]
+    if has_set_out:
+        reach(line, named, 0)
+    reach(line, holder, 0)
+    report(line, holder, 'T', 'picked', 'shelf', 'shelf')
+    line.ask(ReportStation, 'slot_1', 'full', count=1)
+    reach(line, holder, 1)
+    if has_set_out:
+        assert line.ledger.tasks[named].trouble
+        line.stop(named)
+    assert claims(line, holder) == [('put', 'slot_2')]
+    assert not claims(line, named)

@@ -30,7 +30,12 @@ from muster.core.ledger.jobs.steps import (
     wait_for_outcome,
 )
 from muster.core.ledger.jobs.table import Ticket
-from muster.core.ledger.jobs.visits import follow_visits, unclaimed_source, wait_for_load
+from muster.core.ledger.jobs.visits import (
+    first_load,
+    follow_visits,
+    unclaimed_source,
+    wait_for_load,
+)
 from muster.core.ledger.loads.counts import follow_moves
 from muster.core.ledger.loads.findings import leave_doubts_to_people
 from muster.core.ledger.loads.transfers import follow_transfers
@@ -276,6 +281,9 @@ class _Review:
         task = self._state.tasks[task.id]
         job, has_begun = self._state.job_records[task.id], self._has_begun(task)
         if wait := wait_for_outcome(self._state, task) or self._wait_for_robot(task, job):
+            is_for_load = wait.kind is WaitKind.LOAD and self._state.all_have(Feature.KEPT_FACTS)
+            if is_for_load and not has_begun and any(one.station for one in job.visits):
+                self._release(task)  # Whoever has the load may need these stations first.
             return wait
         is_new = not has_begun and not any(one.station for one in job.visits)
         may_line_up = is_new and self._state.all_have(Feature.LONG_RUNS)
@@ -309,14 +317,16 @@ class _Review:
         if bound.kind is WaitKind.STATION and not may_line_up:
             self._refused[key] = bound
         if not (has_begun or is_new):
-            self._claim(
-                task, tuple(replace(x, station='', is_begun=False, turn=0) for x in job.visits)
-            )
+            self._release(task)
         overtaken = lines.times_overtaken(self._state, task.id, job)
         if bound.detail == IN_USE and overtaken >= MOST_OVERTAKEN:
             configs = self._state.station_configs()
             self._reserved.update(x for one in job.visits for x in members_of(one.wanted, configs))
         return bound
+
+    def _release(self, task: Task) -> None:
+        visits = self._state.job_records[task.id].visits
+        self._claim(task, tuple(replace(x, station='', is_begun=False, turn=0) for x in visits))
 
     def _may_prefetch(self, task: Task) -> bool:
         """Return whether a task without a robot may begin with only its source. If not, it goes on
@@ -475,6 +485,14 @@ class _Review:
             self._table.record(task.id, visits)
         send_to_stations(state, task, visits)
 
+    def _call_fetchers(self, task: Task) -> None:
+        """Have the tasks looked at that name a load which this one holds."""
+        state = self._state
+        held = {x.name for x in state.loads.under_way.values() if x.task_id == task.id}
+        if held and state.all_have(Feature.KEPT_FACTS):
+            active = state.job_records.active()
+            state.changed_jobs |= {x: None for x in active if first_load(state.tasks[x]) in held}
+
     def _set_wait(self, task: Task, wait: Wait | None) -> None:
         before = self._state.job_records[task.id].wait
         if wait is not None:
@@ -487,6 +505,7 @@ class _Review:
         self._state.set_job_wait(task.id, wait)
         if wait is not None:
             leave_doubts_to_people(self._state, task)
+        self._call_fetchers(task)
         robot = task.robot if task.is_held else ''
         if wait is None:
             self._changes.append(Change('task_unblocked', task.id, task.attempt, robot))

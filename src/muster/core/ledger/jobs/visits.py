@@ -76,6 +76,8 @@ def load_of(task: Task, index: int) -> str:
 def wait_for_load(state: LedgerState, task: Task) -> Wait | None:
     """Return the wait for a robot that still holds a load which the task is to take, or for the
     mission whose kit that load is part of."""
+    if (row := _held_up_load(state, task)) is not None:
+        return Wait(WaitKind.LOAD, row.holder, row.name)
     kept = [one for one in state.loads.under_way.values() if one.report.is_kept]
     steps = steps_of(task.spec) if kept or state.loads.filled else ()
     ahead = (n for n in range(task.spec.first_step, len(steps)) if steps[n].kind in (PICK, CARRY))
@@ -84,6 +86,23 @@ def wait_for_load(state: LedgerState, task: Task) -> Wait | None:
         if row.name in names.values() and row.location == Location.ROBOT:
             return Wait(WaitKind.LOAD, row.holder, row.name)
     return wait_for_kit(state, task, (x for n, x in names.items() if n >= steps_done(task)))
+
+
+def first_load(task: Task) -> str:
+    """Return the load that a task names first, unless it has taken any up."""
+    picks = (one for one in steps_of(task.spec) if one.kind in (PICK, CARRY))
+    first = None if task.cargo or task.loads else next(picks, None)
+    return named_load(first.parameters) if first else ''
+
+
+def _held_up_load(state: LedgerState, task: Task) -> LoadRow | None:
+    """Return a task's first load if another task holds that and waits for a station. It could be
+    one that this task has claimed."""
+    row = state.loads.under_way.get(first_load(task)) if state.loads.under_way else None
+    if row is None or row.location != Location.ROBOT or not state.all_have(Feature.KEPT_FACTS):
+        return None
+    wait = state.job_records[row.task_id].wait if row.task_id in state.job_records else None
+    return row if wait and wait.kind is WaitKind.STATION and row.task_id != task.id else None
 
 
 def unclaimed_source(state: LedgerState, task: Task, visits: Sequence[Visit]) -> str:
