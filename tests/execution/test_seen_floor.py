@@ -15,6 +15,8 @@ from tests.small_sites import street
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig
 from muster.core.floor.sight import SEEN_S, view_speed
 from muster.core.people_reading import PeopleReading, SeenPerson
+from muster.core.types import RobotReport
+from muster.core.waits import WaitKind
 from muster.execution.people.memory import KEEP_S
 from muster.execution.skills import SkillStep, Twist2D
 
@@ -331,6 +333,19 @@ def test_a_robot_turns_to_look_for_somebody_who_has_left_unseen():
     assert known(robot) == [0.8j] and not speed(robot) and not robot.yaw
     robot.walked(4)
     assert known(robot) == [] and speed(robot) and robot.yaw > 0.9
+
+
+def test_a_look_for_somebody_is_not_blamed_on_the_skill():
+    robot = among(SkillStep(Twist2D(vy=0.15)))
+    camera = Camera(robot, yaw=2.5, people=[-0.4 + 0.6j])
+    robot.walked(1)
+    camera.yaw, camera.people = 0.0, []
+    causes = set()
+    for _ in range(60):
+        robot.walked(0.1)
+        if robot.steps[-1].command.wz and known(robot):
+            causes.add(robot.executor.sensed(RobotReport()).cause.kind)
+    assert causes == {WaitKind.PERSON}
 
 
 def test_a_skill_that_pauses_between_its_tries_gets_a_look_too():

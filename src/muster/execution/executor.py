@@ -551,6 +551,8 @@ def _hindrances(situation: Situation, step: SkillStep) -> tuple[Wait | None, Wai
     cause = cause or (OBSTACLE if situation.is_hindered else None)
     path = step.path if situation.is_hindered else ()
     hindrance = PERSON if people and people.is_cause(situation.view, path) else OBSTACLE
+    if cause is None and (lookout := situation.parts.lookout) is not None and lookout.is_looking:
+        return PERSON, hindrance
     if cause is OBSTACLE or (cause is None and people is not None and people.is_slowed):
         return hindrance, hindrance
     return cause, hindrance
