@@ -171,11 +171,12 @@ class JudgedShift(ShiftRun):
             yield from ((family, name) for name in truth.subjects(*facts, within_s=0.0))
         if all(truth.holds(name, Fact.CUT_OFF, Fact.SILENT) for name in truth.run.robots):
             yield 'no_majority', ''
-        running = [x for x in truth.bodies if not truth.holds(x, Fact.SILENT, Fact.DISMISSED)]
-        stopped = [name for name in running if truth.holds(name, Fact.STOPPED)]
+        powered = [x for x in truth.bodies if not truth.holds(x, Fact.SILENT)]
+        running = {x for x in powered if not truth.holds(x, Fact.DISMISSED)}
+        stopped = {name for name in powered if truth.holds(name, Fact.STOPPED)}
         stops = truth.ledger.duty.stops or NO_STOPS
         is_held = any(stops.holds(x) and x not in stops.held_by_name() for x in stopped)
-        if is_held or (running and stopped == running):
+        if is_held or (running and stopped >= running):
             yield 'team_stopped', ''
         if truth.subjects(Fact.WRONG_CLOCK, within_s=0.0):
             yield 'clock', ''
