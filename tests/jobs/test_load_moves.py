@@ -429,3 +429,16 @@ def test_a_task_gives_its_slot_to_the_one_that_holds_its_load(has_set_out):
         line.stop(named)
     assert claims(line, holder) == [('put', 'slot_2')]
     assert not claims(line, named)
+
+
+def test_a_sighting_counts_a_load_that_was_being_put_down_when_its_slot_was_called_empty():
+    line = Line(slot={})
+    reach(line, first := line.submit(*move('T', 'a', 'slot')), 1)
+    report(line, first, 'T', 'delivered', 'slot')
+    line.shows('slot')
+    second = line.submit(*move('U', 'a', 'slot'))
+    line.order(c.CancelTask, first)
+    line.stop(first)
+    reach(line, second, 1)
+    line.note(second, 'T', 'seen', 'slot')
+    assert counts(line) == {'slot': 1}

@@ -9,7 +9,13 @@ from msgspec.structs import replace
 
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
-from muster.core.ledger.loads.counts import MOST_NAMES, follow_moves, has_unknown, note_miss
+from muster.core.ledger.loads.counts import (
+    MOST_NAMES,
+    change_stock,
+    follow_moves,
+    has_unknown,
+    note_miss,
+)
 from muster.core.ledger.loads.holders import may_lie_in
 from muster.core.ledger.loads.table import Location
 from muster.core.ledger.state import Applied, Change, LedgerState
@@ -49,6 +55,9 @@ def note_finding(state: LedgerState, command: NoteCargo) -> Applied:
     if is_seen and may_lie_in(state, report.name, report.place):
         _enter_sighting(state, report)
         detail, where = f'{report.robot} sees {report.name} at {report.place}', report.place
+    elif is_seen and is_listed and _is_uncounted(state, report):
+        change_stock(state, report.place, 1, report.name)
+        detail, where = f'{report.robot} sees {report.name} at {report.place}', report.place
     elif report.event == LoadEvent.ABSENT and is_listed:
         _enter_absence(state, report)
         detail, where = f'{report.robot} does not find {report.name} at {report.place}', ''
@@ -57,6 +66,15 @@ def note_finding(state: LedgerState, command: NoteCargo) -> Applied:
         return Applied()
     data = {'parcel': report.name, 'where': where}
     return Applied((Change('load_located', detail=detail, data=data),))
+
+
+def _is_uncounted(state: LedgerState, report: Cargo) -> bool:
+    """The table keeps a load that is being put down, even if its station is reported as empty."""
+    station = state.stations[report.place]
+    if station.config.is_reported or station.emptied_at > report.time:
+        return False
+    is_short = station.available + station.surplus < state.loads.count_at(report.place)
+    return is_short and state.all_have(Feature.KEPT_FACTS)
 
 
 def _refutes_emptiness(state: LedgerState, task: Task, report: Cargo) -> bool:
