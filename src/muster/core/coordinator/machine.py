@@ -379,7 +379,7 @@ class Coordinator:
                 self._site_alerts.tick(now.steady)
             self.file_check.tick(now.steady)
             self._clock.tick(leader, self.ledger, self._clock.own_reading)
-            self._clock.follow_correction(self.ledger)
+        self._clock.follow_correction(self.ledger)
         self._poll_work(now.steady)
         return self._finish()
 

@@ -47,10 +47,11 @@ class ClockReporter:
             self._outbox.send(leader, report)
 
     def follow_correction(self, ledger: Ledger) -> None:
-        """Judge this robot's clock as soon as team time has been corrected. Until its next report
-        the alert would depend on the leader alone, and end if that is lost."""
+        """Judge this robot's clock as soon as it or team time has been corrected. Until its next
+        report the alert would depend on the leader alone, and end if that is lost."""
         time = self._time
-        if time.epoch != self._epoch and time.is_checked(ledger) and time.fits(ledger):
+        is_due = self._is_alerting or time.epoch != self._epoch
+        if is_due and time.is_checked(ledger) and time.fits(ledger):
             self._epoch = time.epoch
             self.own_reading()
 
