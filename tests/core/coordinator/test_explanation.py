@@ -382,3 +382,10 @@ def test_a_task_waits_for_contact_only_while_its_robot_is_silent() -> None:
     team.loses = lambda *_: False
     team.run(0.5)
     assert (WaitKind.CONTACT, robot) not in waits()
+
+
+def test_a_task_that_nobody_takes_does_not_blame_the_one_that_sets_out_with_it():
+    ledger = ledger_with(TaskSpec(kind='go_to'), TaskSpec(kind='go_to', starts_with=(TASK,)))
+    refused = Account('auction', 1, 1, refusals=dict.fromkeys('abc', 'lacks arms'))
+    assert [x.kind for x in explained(ledger, unplaced=refused).waits] == [WaitKind.ROBOT]
+    assert [x.blocked_by for x in explained(ledger, 'task_0002').waits] == [TASK]

@@ -103,6 +103,8 @@ def explain(
     full = account if auction is None else with_auction(account, auction)
     crew = () if is_waiting else task.crew or ((task.robot,) if task.robot else ())
     waits = list(_awaited(ledger, task, now))
+    if full.refusals and not full.offers:  # Nobody takes it, so its partners wait for it.
+        waits = [one for one in waits if one.kind is not WaitKind.JOINT_AWARD]
     if task.is_held:
         members = (one for one in _without(crew, task.ended) if one not in ledger.vehicles)
         waits += (Wait(WaitKind.CONTACT, one) for one in members if is_overdue(one))

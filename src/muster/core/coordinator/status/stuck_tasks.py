@@ -158,8 +158,6 @@ class StuckTasks:
             found += [
                 (replace(x, facts=Facts(wait=wait, robot=task.robot)), left_s) for x in lines
             ]
-        if explanation.refusals and not explanation.offers:  # Its partners wait for it.
-            waits = tuple(one for one in waits if one.kind is not WaitKind.JOINT_AWARD)
         is_unexplained = not (found or any(map(_ends_by_itself, waits)))
         if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
             found = list(_of_robots(task, explanation, config, ledger, robots))
