@@ -30,7 +30,7 @@ looks."""
 SPOT_ERROR_M = 3.0
 """[m] from where a robot was cut off within which the team may place the spot."""
 FIRST_PAUSE_S, LONGEST_PAUSE_S = 120.0, 1800.0
-MOVED_M = 0.05
+MOVED_M, TURNED_RAD = 0.05, 0.05
 
 
 @dataclass
@@ -86,6 +86,10 @@ class Absences:
                 spots = [at for one in lately for at in one.spots]
                 self.present[name] = Absence(name, now, now, [*dict.fromkeys(spots)])
                 self.recent.append(self.present[name])
+            # It may have set out after the last look, and only turned before its process ended.
+            is_new = not robot.is_up and now - self.present[name].began_s <= LOOK_S
+            if is_new and abs(math.remainder(body.pose.yaw - before.yaw, math.tau)) > TURNED_RAD:
+                doing.walked_at = now
             self._extend(self.present[name], doing, before, now)
 
     def wait_s(self, holder: str, task_id: TaskId = '') -> float:
