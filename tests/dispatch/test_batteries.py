@@ -119,6 +119,17 @@ def test_a_swap_is_a_way_to_charge_and_only_a_person_is_called(tmp_path, by_hand
         assert team.battery('r1') > 0.95 and not team.client.alerts()
 
 
+@pytest.mark.parametrize('by_hand', [False, True])
+def test_a_robot_that_gets_a_fresh_battery_on_its_way_waits_for_no_other(tmp_path, by_hand):
+    motion = {'charge_w': 0, 'swap_s': 60, 'swap_by_hand': by_hand}
+    with plant(tmp_path, charges=[0.2], motion=motion, without=['dock_1']) as team:
+        team.run_until(lambda: count(team, 'charging_began'), 30)
+        team.swap_battery('r1', 0.9)
+        team.run(30)
+        assert metres(team, 'r1', 'dock_2') > 1 and not team.client.alerts()
+        assert team.client.submit('go_to', ['west']).wait(60).state.name == 'DONE'
+
+
 def test_a_dead_swap_station_is_given_up(tmp_path):
     with plant(tmp_path, charges=[0.2], motion={'swap_s': 10}) as team:
         team.power_dock('dock_1', False)

@@ -39,7 +39,7 @@ from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.base.sites import CHANGED
 from muster.core.coordinator.execution.energy.advice import Advice
 from muster.core.coordinator.execution.energy.docks import LAST_RESERVE, Docks
-from muster.core.coordinator.execution.energy.swap import Swap
+from muster.core.coordinator.execution.energy.swap import FRESH, Swap
 from muster.core.coordinator.execution.own_orders import OwnOrders
 from muster.core.coordinator.planning.endurance import Endurance, Stopover, endurance
 from muster.core.coordinator.planning.planner import Planner
@@ -490,6 +490,9 @@ class Charging:
             stay.is_for_work = True
             stay.enough = max(stay.enough, self._look.stopover.until)
         if self._motion.swap_s:
+            if not stay.has_docked and report.battery >= stay.lowest + FRESH:
+                self._is_hungry = False
+                return 'it has got a fresh battery on its way'
             if turn.standing is Standing.IN_THE_WAY and not (stay.has_docked or turn.is_inside):
                 return 'another robot stands at that dock, or needs it first'
             return ''  # Only the skill knows when the hands of a person or a station are clear.
