@@ -79,6 +79,28 @@ def test_an_alert_stays_while_the_new_leader_counts_anew(tmp_path):
         assert [pages.of(one) for one in before] == [['raised']] * 2
 
 
+@pytest.mark.parametrize(
+    ('hold', 'release'), [('estop', 'release_estop'), ('pause_robot', 'resume_robot')]
+)
+def test_a_new_leader_ends_an_alert_that_its_robot_contradicts(tmp_path, hold, release):
+    with rooms(tmp_path, 'aaaaa', senses=False) as team:
+        client, leader = team.client, team.leader
+        freed, kept = sorted({'r1', 'r2', 'r3'} - {leader})[:2]
+        for name in (freed, kept):
+            getattr(client, hold)(name)
+            client.submit('go_to', ['east'], robot=name)
+
+        def blamed():
+            return {one.subject for one in client.alerts() if one.code == 'tasks_blocked'}
+
+        team.run_until(lambda: blamed() == {freed, kept})
+        team.inject('process_pause', leader, duration_s=4)
+        team.run_until(lambda: team.leader not in ('', None, leader))
+        getattr(client, release)(freed)
+        team.run(6)
+        assert blamed() == {kept}
+
+
 def test_a_flood_is_limited_and_displaces_no_open_alert():
     causes = [Cause(Subject('task', f't{n}'), 'it waits') for n in range(100)]
     before = Warn.about('tasks_blocked', causes[-1:]).alerts('r1', 1.0)

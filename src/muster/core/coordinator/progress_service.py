@@ -15,7 +15,7 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.stations import StationAlerts
 from muster.core.coordinator.status.stuck_tasks import CODE as TASKS_BLOCKED
-from muster.core.coordinator.status.stuck_tasks import Robots, StuckTasks
+from muster.core.coordinator.status.stuck_tasks import REPORTED, Robots, StuckTasks
 from muster.core.floor.evacuation import RollCall
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Immobility
@@ -34,7 +34,7 @@ from muster.core.progress.alerts import (
     about_failures,
     subject_of,
 )
-from muster.core.progress.monitor import Finding, ProgressMonitor
+from muster.core.progress.monitor import Finding, Halts, ProgressMonitor
 from muster.core.remedies import Remedy
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, RobotId, TaskId
@@ -135,8 +135,19 @@ class ProgressService:
             one.path and monitor.has_stood(name) for name, one in walkers.items()
         )
         not_ready = Warn(NOT_READY, is_awaited, COMPILING if is_awaited else '')
-        self.alerts = [*alerts, self._evacuation(ledger, now.work), not_ready]
+        alerts += self._evacuation(ledger, now.work), not_ready
+        ruled_out = frozenset(self._ruled_out(halts))
+        self.alerts = [replace(one, ruled_out=ruled_out) for one in alerts]
         return self.alerts
+
+    def _ruled_out(self, halts: Halts) -> Iterator[tuple[str, Condition]]:
+        """Yield the states that a robot's own report contradicts, or the ledger for a vehicle."""
+        monitor = self.monitor
+        for name in filter(monitor.has_reported, monitor.walkers):
+            state = self._condition_of(monitor.walkers[name])
+            yield from ((name, one) for one in REPORTED if one is not state)
+        for name in (name for name, halt in halts.items() if halt not in _OWN_STATES):
+            yield from ((name, one) for one in (Condition.STOPPED, Condition.PAUSED))
 
     def _undecided(self, robots: Robots, ledger: Ledger) -> frozenset[Subject]:
         """Bodies that stand and have no alert yet. A barrier is only found by walking up to it,
@@ -169,7 +180,7 @@ class ProgressService:
         return Warn(EVACUATION, bool(causes), text, True, remedies, causes)
 
     def _condition_of(self, walker: Walker) -> Condition:
-        """Return the state that keeps a robot from evacuating."""
+        """Return the state that keeps a robot from moving; `NOT_EVACUATED` if it has none."""
         if walker.is_silent:
             return Condition.SILENT
         cause = self.monitor.stall_of(walker.name).cause

@@ -225,6 +225,10 @@ class ProgressMonitor:
         is_heard = walker is not None and (walker.is_crossing or not walker.is_silent)
         return is_heard and robot not in self._immobile
 
+    def has_reported(self, robot: RobotId) -> bool:
+        """Whether `stall_of` is a robot's own recent word. A new leader has yet to hear some."""
+        return robot in self._reports and not self.walkers[robot].is_silent
+
     def _follow(
         self, vehicle: Walker, halt: Immobility | None, now: float
     ) -> tuple[object, float, Stall]:

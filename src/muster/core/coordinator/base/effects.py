@@ -18,7 +18,7 @@ import msgspec
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.core.alerts import MOST_NAMED, SHUT_DOWN, Cause, OpenAlert, Subject
+from muster.core.alerts import MOST_NAMED, SHUT_DOWN, Cause, Condition, OpenAlert, Subject
 from muster.core.allocation.plugins.job import Job
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import Plan
@@ -197,6 +197,9 @@ class Warn(msgspec.Struct, frozen=True):
     undecided: frozenset[Subject] = frozenset()
     """Subjects that may have this trouble, but have not been watched for long enough. A new leader
     keeps their alerts open. One without a name stands for all of its kind."""
+    ruled_out: frozenset[tuple[str, Condition]] = frozenset()
+    """Robots and vehicles, each with a state in which it is known not to be. A new leader ends
+    the alerts that ascribe one."""
 
     @classmethod
     def about(

@@ -41,7 +41,7 @@ from muster.core.waits import LANE_MARK, Wait, WaitKind
 CODE = 'tasks_blocked'
 _blocked = partial(cause_of, code=CODE)
 _KINDS = ('team', 'task', 'lane', 'area', 'robot', 'vehicle')
-_REPORTED = (
+REPORTED = (
     Condition.SILENT,
     Condition.FALLEN,
     Condition.UNFIT,
@@ -170,7 +170,7 @@ class StuckTasks:
 
 def _is_over(line: Cause, robots: Robots) -> bool:
     """Whether a line blames the state of a robot that is now known to be able to move."""
-    is_of_state = isinstance(line.facts, Facts) and line.facts.condition in _REPORTED
+    is_of_state = isinstance(line.facts, Facts) and line.facts.condition in REPORTED
     return is_of_state and line.subject.name in robots.unhindered
 
 

@@ -4,7 +4,8 @@
 """Keeps the leader's alerts in the ledger, so that they outlast a change of leader.
 
 A new leader inherits the open alerts, but its detectors begin to count anew. An inherited alert
-therefore stays until the leader has found its cause again, or would have found it by now.
+therefore stays until the leader has found its cause again, has ruled it out, or would have found
+it by now.
 
 The leader's alerts and their acknowledgements survive a change of leader. One whose cause has
 ended meanwhile may linger for up to 3 minutes.
@@ -17,7 +18,7 @@ from collections.abc import Iterable
 
 from msgspec.structs import replace
 
-from muster.core.alerts import OF_THE_LEADER, OpenAlert, Subject, renewed
+from muster.core.alerts import OF_THE_LEADER, Condition, OpenAlert, Subject, renewed
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.replica import Replica
 from muster.core.ledger.commands import SetAlerts
@@ -76,5 +77,8 @@ class TeamAlerts:
 
     def _is_undecided(self, alert: OpenAlert, led_s: float) -> bool:
         subject, warning = alert.cause.subject, self._found.get(alert.code)
+        condition = Condition.__members__.get(alert.cause.condition.upper())
+        if warning and (subject.name, condition) in warning.ruled_out:
+            return False
         is_possible = warning and warning.undecided & {subject, Subject(subject.kind, '')}
         return led_s < (UNDECIDED_S if is_possible else SETTLES_S)
