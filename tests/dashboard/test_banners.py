@@ -4,12 +4,15 @@
 """The banners that a client computes from what it hears of a team in virtual time."""
 
 import contextlib
+from functools import partial
+from itertools import permutations
 
 import pytest
 
 from muster.client import OutcomeUnknownError, RefusedError
 from muster.client.incidents import incidents_of
 from muster.dashboard.banners import banners_of
+from muster.invariants.record import Record
 from muster.testing import VirtualTeam
 
 from .known_team import known
@@ -56,6 +59,32 @@ def test_a_stop_shows_who_and_when_until_it_is_released(watched):
     assert watched.banners()['stop'].robots == stop.robots
     watched.client.release_estop()
     assert not watched.banners()
+
+
+@pytest.mark.parametrize('step_s', [-600.0, 600.0])
+def test_a_release_ends_a_stop_however_team_time_was_set_between_them(watched, step_s):
+    client, robot = watched.client, watched.follower
+    client.estop(robot)
+    assert watched.banners()['stop'].robots == (robot,)
+    client.set_time(watched.team.now + step_s)
+    client.release_estop(robot)
+    watched.team.inject('sensor_dropout', robot)
+    assert not watched.banners(3.0)
+    client.set_time(watched.team.now + step_s)
+    began = watched.team.now
+    client.estop(robot)
+    stop = watched.banners()['stop']
+    assert (stop.unconfirmed, stop.since) == ((), pytest.approx(began, abs=1.0))
+
+
+def test_past_events_of_one_robot_count_in_the_order_in_which_it_told_them():
+    told = partial(Record, steady=0.0, robot='r1', subject='r1', incarnation=2)
+    first = told(kind='robot_stopped', at=900.0, sequence=3)
+    second = told(kind='robot_stopped', at=300.0, sequence=8)
+    for order in permutations((first, second)):
+        state = known()
+        state.recall(order)
+        assert [one.sequence for one in state.onsets.values()] == [8]
 
 
 def test_a_stop_names_the_robot_that_has_not_confirmed_it(watched):

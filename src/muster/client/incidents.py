@@ -16,7 +16,7 @@ from typing import Protocol, runtime_checkable
 
 import msgspec
 
-from muster.client.team_state import RELEASE, STOP, TeamState
+from muster.client.team_state import RELEASE, STOP, TeamState, is_later
 from muster.client.transport import Alert, Transport, missing_voters
 from muster.core.alerts import (
     MOST_NAMED,
@@ -286,13 +286,14 @@ def _was_stopped_with_all(robot: RobotId, state: TeamState) -> bool:
     """Return whether a robot's last stop was one of all. If it has stayed stopped through a
     release of all, it was also stopped by name."""
     of_all = {
-        key: one.at
+        key: one
         for key, one in state.onsets.items()
         if one.data.get('request_id', '').endswith(FOR_ALL)
     }
-    began = of_all.get((STOP, robot), math.inf)
-    freed = [name for (kind, name), at in of_all.items() if kind == RELEASE and at > began]
-    return began < math.inf and (not freed or robot in freed)
+    if (stop := of_all.get((STOP, robot))) is None:
+        return False
+    freed = [x.subject for x in of_all.values() if x.kind == RELEASE and is_later(x, stop)]
+    return not freed or robot in freed
 
 
 def _stated(alerts: Iterable[Alert]) -> Iterator[tuple[str, RobotId]]:

@@ -51,6 +51,16 @@ MODELS_S = 10.0
 """[s] for which a robot's models are current. It tells them at least every 4 s."""
 
 
+def is_later(one: Record, other: Record) -> bool:
+    """Return whether an event came after another. Team time may have been set back between them,
+    so it decides only if neither a robot's own count nor the order of arrival does."""
+    if one.robot == other.robot and one.sequence and other.sequence:
+        return (one.incarnation, one.sequence) > (other.incarnation, other.sequence)
+    if min(one.steady, other.steady) > -math.inf:
+        return (one.steady, one.at) > (other.steady, other.at)
+    return one.at > other.at
+
+
 class TeamState:
     """Its attributes hold the last that was heard. Its methods say what of that is current.
 
@@ -225,7 +235,7 @@ class TeamState:
         if (view := self.robots.get(robot)) is None or view.is_witness or not view.unfit_reason:
             return False
         stop, release = (self.onsets.get((kind, robot)) for kind in (STOP, RELEASE))
-        if stop is not None and release is not None and release.at >= stop.at:
+        if stop is not None and release is not None and not is_later(stop, release):
             stop = None
         is_told = stop is not None and stop.steady >= self._heard_since.get(robot, -math.inf)
         is_bound = view.lease_remaining_s > 0 and self.ledger.is_current and self.hears(robot)
@@ -335,7 +345,7 @@ class TeamState:
 
     def hear_event(self, record: Record) -> None:
         """Take an event that has just been told."""
-        if record.kind in ONSETS and record.at >= self._onset(record).at:
+        if record.kind in ONSETS and not is_later(self._onset(record), record):
             self.onsets[record.kind, record.subject] = record
         elif record.kind == ENDS_EXPECTED:
             self.forecasts.hear(record.robot, record.data)
@@ -344,7 +354,7 @@ class TeamState:
     def recall(self, records: Iterable[Record]) -> None:
         """Take earlier events, in any order. Later ones may have been missed."""
         for one in (replace(x, steady=-math.inf) for x in records if x.kind in ONSETS):
-            if (known := self._onset(one)) is one or one.at > known.at:
+            if (known := self._onset(one)) is one or is_later(one, known):
                 self.onsets[one.kind, one.subject] = one
 
     def hear_status(self, status: Status) -> None:

@@ -9,7 +9,6 @@ and when, so a client that has missed one still shows the banner.
 
 from __future__ import annotations
 
-import math
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Literal, TypeAlias
 
@@ -17,7 +16,7 @@ import msgspec
 
 from muster.client.freshness import CURRENT_S
 from muster.client.incidents import place_of
-from muster.client.team_state import RELEASE, STOP, TeamState
+from muster.client.team_state import RELEASE, STOP, TeamState, is_later
 from muster.client.transport import Alert, missing_voters
 from muster.core.alerts import NO_LEADER
 from muster.core.stops.requests import FOR_ALL
@@ -133,9 +132,9 @@ def _unfit_reasons(state: TeamState) -> dict[RobotId, str]:
 def _held_by(stop: OpenStop, members: Iterable[RobotId], state: TeamState) -> set[RobotId]:
     """Without a leader, the ledger still lists robots that have been released."""
     stops = (one for (kind, _), one in state.onsets.items() if kind == STOP)
-    times = (one.at for one in stops if one.data.get('request_id') == stop.request_id)
-    began = min(times, default=math.inf)
-    released = {x for (kind, x), one in state.onsets.items() if kind == RELEASE and one.at > began}
+    told = [one for one in stops if one.data.get('request_id') == stop.request_id]
+    releases = (one for (kind, _), one in state.onsets.items() if kind == RELEASE)
+    released = {one.subject for one in releases if any(is_later(one, x) for x in told)}
     return {one for one in members if stop.holds(one) and one not in released}
 
 
