@@ -3,6 +3,8 @@
 
 """The checker of I22 blames a robot for what it could have avoided, and for nothing else."""
 
+import math
+
 import pytest
 from tests.virtual_plant import GRID, Plant
 
@@ -92,6 +94,20 @@ def test_a_robot_that_has_just_crept_past_somebody_needs_time_to_stop_when_they_
 
     found = judge(person, 0.15, separation_m=0.59, seconds=4.1)
     assert found == {Exemption.PERSON_STEPPED_IN: 1}
+
+
+@pytest.mark.parametrize(
+    ('turns_s', 'found'), [(3.7, Exemption.PERSON_STEPPED_IN), (math.inf, FIELD_BROKEN)]
+)
+def test_a_robot_that_sets_off_answers_for_the_course_that_it_knew_then(turns_s, found):
+    judged = Encounters({'r': FloorConfig()}, 1.6, lambda *_: None, field_m=1.0)
+    x, lane = 0.0, 1.12 if turns_s < 4 else 0.95
+    for now in (tick / 10 for tick in range(41)):
+        speed, turned_s = max(0.0, 1.6 * (now - 3.5)), max(0.0, now - turns_s)
+        x += speed / 10
+        people = {'ann': Pose2D(0.7 * (now - turned_s - 3.3), lane - 0.6 * turned_s)}
+        judged.see(now, {'r': Motion(Pose2D(x, 0.0), complex(speed), people, 0.0)}, people)
+    assert [what for what, n in (judged.counts | judged.exemptions).items() if n] == [found]
 
 
 def test_a_robot_that_walks_on_after_it_has_sensed_a_hidden_person_is_to_blame():

@@ -167,15 +167,16 @@ class Encounters:
         before = [one.robots[robot] for one in watched[len(stop) - 1 :]]
         if creeps and _stood_behind(before, motions[0], name):
             return Exemption.PERSON_STEPPED_IN
+        decided_s = self._last_chance_s(robot, stop)
         if kind == WALKED_INTO:
             way = [motions[0].pose, motions[-1].pose]
             touch_m = self._bodies[robot].radius_m + PERSON_RADIUS_M
             is_in_way = all(to_path(one.sensed[name], way) < touch_m for one in motions)
-            is_foreseen = is_in_way or _is_steady(watched, robot, name, stop[-1].at_s)
+            is_foreseen = is_in_way or _is_steady(watched, robot, name, decided_s)
             return None if is_foreseen else Exemption.PERSON_STEPPED_IN
         if kind == FIELD_BROKEN:
             is_foreseen = _was_ahead(motions, name, self._field_m) or _is_steady(
-                watched, robot, name, stop[-1].at_s
+                watched, robot, name, decided_s
             )
             return None if is_foreseen else Exemption.PERSON_STEPPED_IN
         there = now.people[name]
@@ -188,6 +189,16 @@ class Encounters:
             return Exemption.PERSON_TOO_FAST
         is_new = min(one.separation_m for one in motions) <= separation(motions[0].pose, there)
         return Exemption.SEPARATION_BEGAN if is_new else None
+
+    def _last_chance_s(self, robot: RobotId, stop: Sequence[_Moment]) -> float:
+        """Return the last time of a stop at which the robot had to decide on it. That is its
+        beginning, unless the robot was slower then and has sped up since."""
+        body, now_s = self._bodies[robot], stop[0].at_s
+        for one in stop:
+            speed = abs(one.robots[robot].velocity)
+            if now_s - one.at_s >= body.reaction_s + speed / body.deceleration:
+                return one.at_s
+        return stop[-1].at_s
 
     def _last_stop(self, robot: RobotId, more_s: float) -> list[_Moment]:
         """Return the moments back to the last one from which a robot would be standing now, and
