@@ -178,7 +178,7 @@ class JudgedShift(ShiftRun):
         is_held = any(stops.holds(x) and x not in stops.held_by_name() for x in stopped)
         if is_held or (running and stopped >= running):
             yield 'team_stopped', ''
-        if truth.subjects(Fact.WRONG_CLOCK, within_s=0.0):
+        if {*truth.subjects(Fact.WRONG_CLOCK, within_s=0.0)} - self._away:
             yield 'clock', ''
         people = truth.run.terrain.people
         yield from (('person', x) for x, at in people.items() if self._people.get(x) == at)
