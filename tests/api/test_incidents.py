@@ -381,6 +381,13 @@ def test_a_fall_and_its_request_for_help_are_one_incident_until_the_end():
     assert (waiting.since, incidents([], state)) == (3.0, ())
 
 
+def test_a_request_after_a_fall_stays_until_the_silence_of_its_robot_takes_its_place():
+    state = known(team(['r1']), controls=asking('fallen'))
+    assert [one.id for one in incidents([], state)] == ['fallen:r1']
+    down = alert('robot_down', 'r1', condition='silent')
+    assert [one.id for one in incidents([down], state)] == ['silent:r1']
+
+
 def test_a_fault_that_has_ended_is_no_new_incident_while_the_leader_catches_up():
     state, down = known(team()), alert('robot_down', 'r1', condition='unfit')
     state.hear_team(team(), 9.0)

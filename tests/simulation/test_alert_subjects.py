@@ -101,6 +101,16 @@ def test_a_new_leader_ends_an_alert_that_its_robot_contradicts(tmp_path, hold, r
         assert blamed() == {kept}
 
 
+def test_the_alert_about_a_task_ends_with_that_task(tmp_path):
+    with rooms(tmp_path) as team:
+        task = team.client.submit('go_to', ['east'])
+        team.client.interrupt(task.id)
+        team.run_until(lambda: [one.subject for one in team.client.alerts()] == [task.id])
+        task.cancel()
+        team.run(2)
+        assert not team.client.alerts()
+
+
 def test_a_flood_is_limited_and_displaces_no_open_alert():
     causes = [Cause(Subject('task', f't{n}'), 'it waits') for n in range(100)]
     before = Warn.about('tasks_blocked', causes[-1:]).alerts('r1', 1.0)

@@ -216,7 +216,9 @@ def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     found |= {('paused', name): '' for name in controls.paused}
     stated = set(_stated(alerts))
     answered = (x for x in state.last_requests.values() if (NEEDS_HELP, x.robot) in stated)
-    ended, asked = (_requests(some, found.keys()) for some in (answered, controls.help))
+    # A moment of silence raises no alert, so nothing would take the place of the request.
+    hiding = {key for key in found if key[0] != 'silent' or key in stated}
+    ended, asked = (_requests(some, hiding) for some in (answered, controls.help))
     requests = ended | asked
     found |= {key: one.text for key, one in asked.items()}
     ending = (stated | ended.keys()) - found.keys()

@@ -113,7 +113,8 @@ class StuckTasks:
                 if task is not None and _is_watched(task, ledger):
                     self._look(task, config, ledger, robots, now, at)
             self._causes = {k: x for k, x in self._causes.items() if now - x.seen_at < LINGERS_S}
-        self._causes = {k: x for k, x in self._causes.items() if not _is_over(x.line, robots)}
+        causes = self._causes.items()
+        self._causes = {k: x for k, x in causes if not _is_over(x.line, robots, ledger)}
         return [one.line for _, one in sorted(self._causes.items()) if one.is_due(now)]
 
     def forget(self, kind: str) -> None:
@@ -168,8 +169,10 @@ class StuckTasks:
                 cause.line, cause.task_id, cause.seen_at = line, task.id, now
 
 
-def _is_over(line: Cause, robots: Robots) -> bool:
-    """Whether a line blames the state of a robot that is now known to be able to move."""
+def _is_over(line: Cause, robots: Robots, ledger: Ledger) -> bool:
+    """Whether a line is about a task that has ended, or blames a robot that can move again."""
+    if line.subject.kind == 'task':
+        return line.subject.name not in ledger.index.open
     is_of_state = isinstance(line.facts, Facts) and line.facts.condition in REPORTED
     return is_of_state and line.subject.name in robots.unhindered
 
