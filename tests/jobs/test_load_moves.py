@@ -442,3 +442,10 @@ def test_a_sighting_counts_a_load_that_was_being_put_down_when_its_slot_was_call
     reach(line, second, 1)
     line.note(second, 'T', 'seen', 'slot')
     assert counts(line) == {'slot': 1}
+
+
+def test_a_task_is_not_told_to_wait_for_the_slot_that_it_has_just_filled():
+    line = Line(slot={})
+    assert line.run(line.submit(*move('T', 'shelf', 'slot'))).state is TaskState.DONE
+    assert counts(line) == {'slot': 1}
+    assert 'task_blocked' not in [one.kind for one in line.changes]

@@ -33,6 +33,7 @@ from muster.core.ledger.jobs.table import Ticket
 from muster.core.ledger.jobs.visits import (
     first_load,
     follow_visits,
+    has_put,
     unclaimed_source,
     wait_for_load,
 )
@@ -451,7 +452,8 @@ class _Review:
             if (station := self._state.stations.get(visit.station)) is None:
                 continue
             is_down = station.state in OUT_OF_SERVICE
-            if is_down or (visit.action == 'put' and not station.room):
+            is_full = visit.action == 'put' and not station.room
+            if is_down or (is_full and not has_put(self._state, task, visit)):
                 wait = Wait(WaitKind.STATION, visit.station, station.state if is_down else 'full')
                 has_other = not isinstance(self._table.bind(task, visits, index), Wait)
                 self._holds[task.id] = TaskHold(

@@ -121,6 +121,13 @@ def unclaimed_source(state: LedgerState, task: Task, visits: Sequence[Visit]) ->
     return next((x.wanted for x in plan if x.is_retrieval and x.wanted == row.holder), '')
 
 
+def has_put(state: LedgerState, task: Task, visit: Visit) -> bool:
+    """Return whether the table has the load of a visit in its station, put there by this task."""
+    rows = map(state.loads.rows.get, visit.loads)
+    is_there = any(one and (one.task_id, one.holder) == (task.id, visit.station) for one in rows)
+    return is_there and visit.is_counted and state.all_have(Feature.KEPT_FACTS)
+
+
 def _is_at(task: Task, visit: Visit) -> bool:
     """Return whether a robot may have been admitted for a visit, so that it must not change."""
     if task.state is TaskState.PENDING:
