@@ -60,6 +60,15 @@ def test_a_robot_without_a_level_topic_leaves_only_after_the_ride(tmp_path):
         assert (team.client.task(order.id).state.name, team.pose('r1').level) == ('DONE', 'top')
 
 
+@pytest.mark.parametrize('x', [2.55, 2.75])
+def test_a_door_opens_for_a_stop_at_its_leaf(tmp_path, x):
+    door = {'name': 'gate', 'lane': ['hall_low', 'room_low'], 'automatic': True}
+    with team_in(tmp_path, doors=[door]) as team:
+        task = team.client.submit('go_to', [f'{x},0@low']).wait(30)
+        assert (task.state.name, task.attempt) == ('DONE', 1)
+        assert team.simulation.robots['r1'].body.bumped_at < 0
+
+
 def test_a_door_is_not_late_within_its_opening_time(tmp_path):
     door = {'name': 'gate', 'lane': ['hall_low', 'room_low'], 'automatic': True}
     with team_in(tmp_path, doors=[door | {'opening_s': 70}]) as team:

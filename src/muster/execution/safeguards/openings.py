@@ -22,6 +22,8 @@ DOORWAY_M = 0.7
 """[m] from a door within which a body keeps it open."""
 THRESHOLD_M = 0.3
 """[m] from a door within which a body is in the way of its leaf."""
+TOUCHES_M = 0.5
+"""[m] from a door within which a body may touch its leaf, or reach through it."""
 POST_M = 0.3
 """[m] beside a door's leaf within which a line still passes the door."""
 ABOARD_M = 0.4
@@ -55,7 +57,7 @@ class Doorway:
         return middle - half, middle + half
 
     def is_crossed(self, path: Sequence[Pose2D]) -> bool:
-        """Within the first metres of a path."""
+        """Whether a path leads through it within its first metres, or ends there at its leaf."""
         walked = 0.0
         for a, b in itertools.pairwise(path):
             (ahead_a, along_a), (ahead_b, along_b) = self.local(a), self.local(b)
@@ -66,7 +68,7 @@ class Doorway:
                 if abs(along) <= self.half_m + POST_M:
                     return True
             walked += separation(a, b)
-        return False
+        return self.distance(path[-1]) < min(TOUCHES_M, self.distance(path[0]))
 
 
 @dataclass(frozen=True)
