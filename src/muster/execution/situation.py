@@ -167,4 +167,5 @@ class Situation:
             view = replace(view, conditions=parts.authority.conditions)
         is_paused = parts.authority.standstill is not None
         parts.loads.stations.follow_lease(self.attempt, self.now)
+        parts.loads.is_lost = parts.pose_check.has_jumped
         return parts.loads.let(step, view, self.attempt, is_in_lift, is_paused)

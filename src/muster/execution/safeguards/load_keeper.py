@@ -5,6 +5,7 @@
 
 An attempt that ends early gives its load up. Where the load would be in the way, the body keeps it
 and names a clear spot, to which the coordinator sends it. No load is ever left in a lift.
+After a jump of its pose, the body keeps the load until it knows again where it is.
 
 For a load that was set down on its way, `muster cancel`, `tasks`, `explain` and the event
 `parcel_left` give the position and the level. The next attempt fetches the same parcel, and the
@@ -64,6 +65,8 @@ class LoadKeeper:
         self.speed = LoadSpeed(SENSES_S)
         self.is_frozen = False
         """An emergency stop keeps the hands as they are."""
+        self.is_lost = False
+        """The body's pose has jumped, so nobody would know where a load was left."""
         self._inherits_at: float | None = None
         """[s] at which the hands count as empty, if they have not said otherwise by then."""
         self.load = Load()
@@ -207,7 +210,8 @@ class LoadKeeper:
         return replace(step, grip=False, grip_target='')
 
     def _stays_closed(self, view: BodyView) -> bool:
-        return self.is_frozen and self._authority.hands.keeps_reports and not view.is_fallen
+        may_keep = self._authority.hands.keeps_reports and not view.is_fallen
+        return may_keep and (self.is_frozen or self.is_lost)
 
     def _hold_on(
         self,
@@ -219,7 +223,7 @@ class LoadKeeper:
     ) -> SkillStep:
         """Keep a load that was given up, for however long it takes."""
         spot = self._spot(view, is_walking, True) if is_misplaced else None
-        if self.is_frozen or is_paused or view.fault or spot is None:
+        if self.is_frozen or self.is_lost or is_paused or view.fault or spot is None:
             self.tracker.keep(view)
         self.load = Load(is_misplaced, True, spot)
         return replace(step, grip=None)

@@ -111,6 +111,11 @@ class PoseCheck:
         """[m] the highest recent standard deviation, and when it was last stated. A localiser may
         lower it a moment before its correction arrives."""
 
+    @property
+    def has_jumped(self) -> bool:
+        """Nobody knows whether the pose before or after a jump is right."""
+        return self._undo is not None
+
     def accept(self) -> None:
         """Trust the next reading, wherever it is."""
         self._last = self._undo = None
