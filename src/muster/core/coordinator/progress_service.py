@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import partial
 
 from msgspec.structs import replace
 
@@ -21,6 +22,7 @@ from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
 from muster.core.ledger.hand_over.meetings import awaited_partners
+from muster.core.ledger.jobs.claims import awaited_claimants
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.setbacks import failing_tasks
@@ -84,6 +86,7 @@ class ProgressService:
         monitor.crossing = [k for k, x in ledger.duty.crossings.items() if now.node < x.due_at]
         monitor.idle = [name for name in ledger.vehicles if not ledger.held_by(name)]
         monitor.partners = dict(awaited_partners(ledger))
+        monitor.claimants = partial(awaited_claimants, ledger)
         lanes = RouteConditions(ledger.closed_lanes, ledger.blockers)
         if not monitor.tick(config.roadmap, lanes, halts, now.work):
             return []

@@ -76,6 +76,7 @@ _AFTER_WAITS = {
     WaitKind.DOOR: 'check the door, or close its lane',
     WaitKind.LIFT: 'check the lift',
     WaitKind.PARTNER: 'its partner cannot come while it stands there: take its task back',
+    WaitKind.STATION: 'the task that has claimed it cannot get past: take its task back',
     WaitKind.HELP: 'answer it with `muster assist`',
     WaitKind.CONFIRMATION: 'confirm or cancel its task',
     WaitKind.SKILL: 'check the skill, or take its task back',

@@ -11,7 +11,7 @@ that.
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache, partial
 from typing import TypeAlias
@@ -38,7 +38,7 @@ from muster.core.progress.recovery import DEFAULT_TABLE, STALL_S, expected_s
 from muster.core.progress.wait_graph import WaitGraph
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane, RouteConditions
-from muster.core.types import RobotId
+from muster.core.types import RobotId, TaskId
 from muster.core.waits import Wait, WaitKind
 
 PERIOD_S = 1.0
@@ -79,6 +79,8 @@ class ProgressMonitor:
         """The vehicles that have no task."""
         self.partners: Mapping[RobotId, RobotId] = {}
         """The humanoid that each vehicle waits for at the meeting place of a hand-over."""
+        self.claimants: Callable[[TaskId], Collection[TaskId]] = lambda _: ()
+        """Returns the tasks that have claimed the station for which a task waits."""
         self.crossing: Collection[RobotId] = ()
         """The robots that are expected to be without radio."""
         self.table = DEFAULT_TABLE
@@ -305,6 +307,9 @@ class ProgressMonitor:
         row = table.row(stall.wait, stall.is_overdue)
         if stall.kind is WaitKind.PARTNER and self._waits.holds_up_partner(walker.name):
             row, seconds = table.partner, stall.seconds
+        elif stall.kind is WaitKind.STATION and self._waits.awaited_s(walker.name) >= STALL_S:
+            is_cycle = self._waits.holds_up_tasks(walker.name, self.claimants(stall.task))
+            row = table.station if is_cycle else row
         return replace(stall, cause=Immobility.WAITING) if seconds >= row.alert_s else None
 
     def _obstruction(self, robot: RobotId) -> Obstruction:

@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 
 from muster.core.floor.messages import Stall
 from muster.core.floor.walker import Walker
 from muster.core.progress.recovery import STALL_S
-from muster.core.types import RobotId
+from muster.core.types import RobotId, TaskId
 from muster.core.waits import WaitKind
 
 
@@ -52,6 +52,11 @@ class WaitGraph:
         crew = self._walkers[robot].request.crew
         partners = (x.name for x in self._walkers.values() if crew and x.request.crew == crew)
         return any(self.is_stalled_behind(one, robot) for one in partners)
+
+    def holds_up_tasks(self, robot: RobotId, tasks: Collection[TaskId]) -> bool:
+        """Whether the robot of one of some tasks is stalled behind a robot."""
+        others = (name for name, stall in self._stalls.items() if stall.task in tasks)
+        return any(self.is_stalled_behind(one, robot) for one in others)
 
     def awaited_s(self, robot: RobotId) -> int:
         """[s] of the longest stall directly behind a body."""

@@ -20,7 +20,7 @@ from muster.core.floor.geometry import segments, to_segment
 from muster.core.floor.messages import Hold
 from muster.core.ledger.commands import NoteCargo, ReviewStations
 from muster.core.ledger.features import Feature
-from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
+from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable, awaited_claimants
 from muster.core.ledger.jobs.exclusion import OCCUPIED
 from muster.core.ledger.jobs.reach import intruders, unsent
 from muster.core.ledger.jobs.reports import has_expired, is_command_overdue
@@ -224,22 +224,13 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Cause]:
 def _about_deadlocks(ledger: Ledger) -> Iterator[Cause]:
     """The rules of claims allow no cycle, so one that arises needs a person."""
     jobs = ledger.job_records.active().items()
-    awaited = {
-        task_id: job.wait.blocked_by
-        for task_id, job in jobs
-        if job.wait and (job.wait.kind, job.wait.detail) == (WaitKind.STATION, IN_USE)
-    }
-    if len(awaited) < 2:
-        return
-    table, configs = ClaimTable(ledger), ledger.station_configs()
-    blockers = {
-        task_id: {x for one in members_of(name, configs) for x in table.claimants(one)} - {task_id}
-        for task_id, name in awaited.items()
-    }
+    awaited = {k: x.wait.blocked_by for k, x in jobs if x.wait and x.wait.detail == IN_USE}
+    holders = [x for x in awaited if any(one.station for one in ledger.job_records[x].visits)]
+    blockers = {task_id: awaited_claimants(ledger, task_id) for task_id in holders}
     stuck = {task_id for task_id, others in blockers.items() if others}
     while True:
-        holders = {one for task_id in stuck for one in blockers[task_id]}
-        if (rest := {x for x in stuck & holders if blockers[x] <= stuck}) == stuck:
+        ahead = {one for task_id in stuck for one in blockers[task_id]}
+        if (rest := {x for x in stuck & ahead if blockers[x] <= stuck}) == stuck:
             break
         stuck = rest
     if tasks := sorted(stuck)[:MOST_NAMED]:

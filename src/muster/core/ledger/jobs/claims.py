@@ -31,6 +31,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
+from itertools import chain
 
 from msgspec.structs import replace
 
@@ -355,3 +356,12 @@ def _deposited(visits: Sequence[Visit]) -> int:
     """Return how many loads a task has put on a station and will take again."""
     put = sum(one.amount for one in visits if one.action == 'put' and one.is_counted)
     return min(put, sum(one.action == 'take' and not one.is_over for one in visits))
+
+
+def awaited_claimants(state: LedgerState, task_id: TaskId) -> set[TaskId]:
+    """Return the other tasks that have claimed the station or group for which a task waits."""
+    wait = state.job_records[task_id].wait if task_id in state.job_records else None
+    if wait is None or (wait.kind, wait.detail) != (WaitKind.STATION, IN_USE):
+        return set()
+    stations = members_of(wait.blocked_by, state.station_configs())
+    return {*chain.from_iterable(map(ClaimTable(state).claimants, stations))} - {task_id}

@@ -5,7 +5,8 @@
 
 If a station breaks down or fills up while a robot walks there, the robot gives the task back. If
 the load has nowhere else to go, the robot goes on holding it instead. It stops waiting only when
-another task that is half done needs a robot.
+another task that is half done needs a robot, or when it bars the way of the task that has claimed
+its station.
 """
 
 from __future__ import annotations
@@ -64,7 +65,8 @@ class StationWaits:
         current = steps_of(running.spec)[hold.step]
         is_loading = current.transfer in TRANSFERS and hold.wait.detail == RUNNING
         must_finish = is_loading or (current.once and current.is_skill and current.status)
-        may_leave = (hold.frees_robot or not body.is_holding) and not must_finish
+        is_in_way = self._config.obstructions.named(self._config.me) is not None
+        may_leave = (hold.frees_robot or is_in_way or not body.is_holding) and not must_finish
         self.reason_to_stop = f'it waits for {hold.wait.words}' * (self.is_overdue and may_leave)
 
     def standstill(self, here: Pose2D) -> Wait | None:
