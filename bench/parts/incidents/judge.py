@@ -198,7 +198,8 @@ class JudgedShift(ShiftRun):
 
     def _also_told_by(self, incident: Incident) -> Iterator[Cause]:
         """Yield the troubles that have begun in a robot to which an incident sends a person."""
-        for kind in ('silent', 'defective'):
+        tells_of_fall = incident.cause == 'fallen' and not incident.is_stale
+        for kind in ('silent', 'defective', *['fallen'] * tells_of_fall):
             cause = self._newest.get((kind, incident.subject))
             if cause is not None and cause.is_due and cause.seen_at == self._truth.now:
                 yield cause
