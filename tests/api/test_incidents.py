@@ -451,6 +451,25 @@ def test_a_stopped_robot_that_is_lost_stays_unevacuated_and_its_silence_begins_t
         assert lost_at <= min(starts - {0.0}) < lost_at + 15
 
 
+def test_a_robot_that_cannot_evacuate_is_in_the_incident_of_its_present_state(tmp_path):
+    with Plant(tmp_path, 'aaa') as plant:
+
+        def incidents_of_r3():
+            found = plant.client.incidents()
+            return [x.id for x in found for y in x.alerts if y.id == 'evacuation_incomplete:r3']
+
+        plant.inject('torque_loss', 'r3')
+        plant.client.estop('r3')
+        plant.client.evacuate()
+        plant.run(15)
+        assert incidents_of_r3() == ['fallen:r3']
+        plant.inject('mend', 'r3')
+        plant.run(5)
+        assert incidents_of_r3() == ['stopped:r3']
+        told = plant._link.observer.by_subject(plant.leader, 'evacuation_incomplete')
+        assert [x.cause.condition for x in told if x.cause.subject.name == 'r3'] == ['stopped']
+
+
 @pytest.mark.parametrize('code', ['floor_blocked', 'tasks_blocked'])
 def test_a_silent_vehicle_is_one_incident_whichever_alert_ends_first(code):
     holds_up = alert(code, 'cart', kind='vehicle', condition='silent')

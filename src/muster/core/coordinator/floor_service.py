@@ -19,6 +19,7 @@ from functools import partial
 
 from msgspec.structs import replace
 
+from muster.core.alerts import MOST_NAMED
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, GrantFloor, Warn
 from muster.core.coordinator.base.events import EnvelopeReceived
@@ -161,7 +162,8 @@ class FloorService:
         self._explain = explain
         self._lost_at: dict[RobotId, float] = {}
         """Work time since which the ledger has had each member as lost, whoever led."""
-        self._alerts: dict[str, str] = {}
+        self._alerts: dict[str, Warn] = {}
+        """Those that are raised."""
 
     @property
     def peers(self) -> frozenset[RobotId]:
@@ -367,7 +369,7 @@ class FloorService:
         top = self._top()
         if top is None or not (top.is_awake and top.is_settled):
             self.controller, self._clients = None, {}
-            for code in filter(self._alerts.get, ALERTS):
+            for code in [one for one in ALERTS if one in self._alerts]:
                 self._warn(Warn(code, False, ''))
             return None
         graph, is_new = self._current(), self._term != top.raft.term
@@ -526,10 +528,17 @@ class FloorService:
 
     def _warn(self, alert: Warn) -> None:
         """Raise or clear an alert, if that is news."""
-        before, text = self._alerts.get(alert.code, ''), alert.text if alert.is_active else ''
-        if text != before:
-            self._alerts[alert.code] = text
-            self.outbox.warn(replace(alert, text=text or before))
+        before = self._alerts.get(alert.code)
+        if alert.is_active and (before is None or _claims(before) != _claims(alert)):
+            self._alerts[alert.code] = alert
+            self.outbox.warn(alert)
+        elif before is not None and not alert.is_active:
+            self.outbox.warn(replace(alert, text=self._alerts.pop(alert.code).text))
+
+
+def _claims(alert: Warn) -> tuple[object, ...]:
+    """A robot's state may change while the text stays, as when a stopped one is helped up."""
+    return alert.text, *(one.facts and one.facts.condition for one in alert.causes[:MOST_NAMED])
 
 
 def _is_news(report: FloorReport, sent: FloorReport) -> bool:
