@@ -5,7 +5,8 @@
 
 The operator ends a dead spot that an alert names, carries a stranded robot out of a marked area,
 and acts on the `team_silent` that a server would post while no robot runs. If an incident has come
-back, the operator takes the remedy that it offers in place of the alert's.
+back, the operator takes the remedy that it offers in place of the alert's. Somebody who holds a
+robot up for a second time is asked to step away, and leaves.
 """
 
 from __future__ import annotations
@@ -39,6 +40,8 @@ SHUTDOWN, NIGHT_S = 'shutdown', 5.0
 """After this request of their own, operators switch all robots off for so long [s]."""
 AT_ROBOT_M = 1.5
 """[m] from a robot within which somebody may be the one whom it waits for, and cannot see."""
+IN_SIGHT_M = 5.0
+"""[m] from a robot within which the operator finds the person whom it waits for."""
 
 
 class Operator:
@@ -59,6 +62,8 @@ class Operator:
         """The codes of the alerts that the operator is on the way for."""
         self._heard_at = 0.0
         self._has_switched_off = False
+        self._held_by_people: set[str] = set()
+        """The robots that an alert has said to wait for a person."""
 
     def look(self) -> None:
         """Set out for each alert that is new."""
@@ -117,6 +122,8 @@ class Operator:
                 remedies = tuple(one for one in remedies if one.arguments['outcome'] == 'repeat')
             elif code == 'person_unseen' and self._has_somebody_near(robot):
                 remedies = ()  # Its remedy states that nobody is there.
+            for name in (one.subject.name for one in causes if _waits_for_person(one)):
+                self._ask_to_step_away(name)
             self._crew.clear_crates(names)
             self._crew.repair_building(names)
             is_in_the_way = code in ('tasks_blocked', 'robot_stuck')
@@ -165,6 +172,14 @@ class Operator:
         terrain = self._run.terrain
         here = terrain.bodies[robot].pose
         return any(separation(here, at) < AT_ROBOT_M for at in terrain.people.values())
+
+    def _ask_to_step_away(self, robot: RobotId) -> None:
+        people, here = self._run.terrain.people, self._run.terrain.bodies[robot].pose
+        gaps = sorted((separation(here, at), name) for name, at in people.items())
+        if robot in self._held_by_people and gaps and gaps[0][0] < IN_SIGHT_M:
+            self._run.note(f'the operator asks {gaps[0][1]} to step away')
+            del people[gaps[0][1]]
+        self._held_by_people.add(robot)
 
     def _shut_down(self) -> None:
         """Switch the robots off and on, or resume the team if that has not ended the shutdown."""
@@ -227,3 +242,9 @@ def _named_by(cause: Cause, code: str) -> Iterator[str]:
 
 def _is_parked(cause: Cause) -> bool:
     return bool(cause.facts and cause.facts.condition is Condition.PARKED)
+
+
+def _waits_for_person(cause: Cause) -> bool:
+    facts = cause.facts or Facts()
+    is_waiting = facts.condition is Condition.WAITING and cause.subject.kind == 'robot'
+    return is_waiting and facts.wait is not None and facts.wait.kind is WaitKind.PERSON

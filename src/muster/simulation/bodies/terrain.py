@@ -222,7 +222,7 @@ class Terrain:
             near = [at for at in poses.values() if at.level in self._people.levels]
             robots = np.array([(at.x, at.y) for at in near]).reshape(-1, 2)
             self._people.tick(now, robots, [at.level for at in near])
-            self.people.update(self._walker_poses())
+            self.people.update(one for one in self._walker_poses() if one[0] in self.people)
         if self.people_sensor is not None and self.camera is None:
             self.people_sensor.look(now, poses, self.people, self.building.shut.values())
 
