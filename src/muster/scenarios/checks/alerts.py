@@ -231,7 +231,8 @@ class Alerts:
         if condition is Condition.STOPPED and self._truth.held(robot, Fact.STOP_UNDELIVERED):
             return True  # Of a vehicle, an alert says only that it has been told to stop.
         levels = {one.level for one in self._truth.run.terrain.places_of('evacuation')}
-        has_no_place = self._truth.tracks[robot].pose.level not in levels
+        seen_on, since = self._truth.tracks[robot].seen_on, self._truth.now - STALE_S
+        has_no_place = any(at >= since and x not in levels for x, at in seen_on.items())
         is_late = condition is Condition.NOT_EVACUATED and (bool(true) or has_no_place)
         return is_late or self._causes.is_in_state(robot, condition)
 

@@ -22,6 +22,8 @@ class Track:
         """Where it is, and where it was when the team could last hear it."""
         self.lost_pose = pose
         """Where it was last heard before its latest silence."""
+        self.seen_on = {pose.level: 0.0}
+        """When it was last on each level."""
         self.work: object = None
         """Identifies its task and step, but not the attempt: a new attempt is no progress."""
         self.stalled_s = 0.0
@@ -43,7 +45,7 @@ class Track:
         """Take one look. Without work, the body keeps its record, in case that work returns."""
         if separation(self.pose, pose) > MOVED_M:
             self.moved_at = now
-        self.pose = pose
+        self.pose, self.seen_on[pose.level] = pose, now
         if work is None:
             return
         self.stalled_s += period_s
