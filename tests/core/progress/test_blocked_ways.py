@@ -104,6 +104,12 @@ def test_a_barrier_is_found_after_a_wait_and_recognised_sooner(wait, crew, first
         watch.now += 30
 
 
+def test_the_shortest_times_leave_a_crew_ten_seconds_at_a_barrier():
+    watch = before_crate()
+    watch.monitor.table = watch.monitor.table.changed({'obstacle': {'alert_s': 10}})
+    assert [meets(watch, seconds, crew='task') for seconds in (9, 10)] == [False, True]
+
+
 def test_a_stuck_robot_names_its_obstacle_before_that_is_a_barrier():
     watch = before_crate()
     assert not meets(watch, 30)

@@ -7,7 +7,8 @@ Nobody sees a barrier go away. The team therefore leaves the work behind it alon
 then tries again. The barrier is forgotten when a robot has passed it, or none has met it for long.
 
 If a robot has already turned away from one late door or lift, the times of `building_fault` apply
-at the next. A robot that works with a partner returns its task at least 4 s before `alert_s`.
+at the next. A robot that works with a partner returns its task 4 s before `alert_s`, but
+not within the first 10 s.
 
 A robot keeps its task if the team file has it ask for help when it is `stuck` or `out_of_retries`.
 If there is no leader, or if the obstacle lies neither on a lane nor on the goal, the attempt goes
@@ -196,7 +197,7 @@ class Barriers:
         row = table.building_fault if wait.blocked_by and len(reported) > 1 else table.row(wait)
         first_s, again_s = row.give_back_s, row.again_s
         if walker.request.crew:  # At the alert it would block its partners, who would start over.
-            first_s = min(first_s, row.alert_s - REPORT_S)
+            first_s = min(first_s, max(row.alert_s - REPORT_S, STALL_S))
         if seconds >= again_s and (known := self._near(walker, wait)):
             if now >= known.opens_at:
                 known.pause_s = min(2 * known.pause_s, LONGEST_PAUSE_S)
