@@ -40,6 +40,8 @@ SHUTDOWN, NIGHT_S = 'shutdown', 5.0
 """After this request of their own, operators switch all robots off for so long [s]."""
 AT_ROBOT_M = 1.5
 """[m] from a robot within which somebody may be the one whom it waits for, and cannot see."""
+REFILL_S = 180.0
+"""[s] for which a task waits at an empty source, by when no load of the shift is to come."""
 IN_SIGHT_M = 5.0
 """[m] from a robot within which the operator finds the person whom it waits for."""
 
@@ -116,6 +118,7 @@ class Operator:
                 self._swap_battery(robot)
             elif code == STATION_BLOCKED:
                 self._empty_stations(names)
+                self._refill_sources(names)
                 if any(TEAM.name in one.involved for one in causes):
                     self._crew.ask('release_estop', lambda _: self._crew.client.release_estop())
             elif code == OUTCOME_UNKNOWN:
@@ -205,6 +208,15 @@ class Operator:
         for name, station in self._run.ledger.stations.items():
             if name in names and station.state in OUT_OF_SERVICE:
                 self._crew.apply(Remedy('', 'report_station', {'name': name, 'state': 'empty'}))
+
+    def _refill_sources(self, names: set[str]) -> None:
+        """Another task may have taken its own load from among those that the shift reported."""
+        waits = (wait for _, wait, _ in self._run.ledger.job_records.waits())
+        since = self._run.node_time - REFILL_S
+        empty = {x.blocked_by for x in waits if x.detail == 'empty' and x.since < since}
+        for name in sorted(empty & names & self._run.ledger.stations.keys()):
+            stock = {'name': name, 'state': 'ready', 'count': 1}
+            self._crew.apply(Remedy('', 'report_station', stock))
 
     def _follow(self, remedy: Remedy) -> None:
         crew, robot = self._crew, str(remedy.arguments.get('robot', ''))
