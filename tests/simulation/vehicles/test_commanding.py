@@ -327,3 +327,14 @@ def test_a_cancelled_task_keeps_its_station_until_the_vehicle_stands(squads):
     seen = [note(yard, at, lambda: dict(yard.ledger.stopping)) for at in (8, 22)]
     play(yard)
     assert seen == [[{'task_0001': ('cart',)}], [{}]]
+
+
+@pytest.mark.parametrize('squads', [1, 2])
+def test_a_task_that_only_a_vehicle_can_do_sets_out_with_that_of_a_robot(squads):
+    cart = {'home': 'nw', 'capabilities': ['tow']}
+    yard = Yard(seconds=60.0, robots=2, squads=squads, vehicles={'cart': cart})
+    yard.submit(5.0, 'tow', 'go_to', 'ne', capabilities=('tow',), earliest_start_s=1e3 + 12)
+    yard.submit(6.0, 'walk', 'go_to', 'se', starts_with=('task_0001',))
+    assert not yard.run().violation
+    assert [yard.task(one).state for one in ('tow', 'walk')] == [TaskState.DONE] * 2
+    assert yard.task('tow').robot == 'cart'

@@ -25,8 +25,10 @@ from muster.core.allocation.capabilities import (
 from muster.core.allocation.config import SkillProfile
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.base.roster import Roster, vehicle_profiles
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task import Task
+from muster.core.services.vehicles.types.config import needs_vehicle
 from muster.core.text import no_such_robot
 from muster.core.types import WITNESS, RobotId, RobotProfile, Role, TaskId, TaskSpec, TaskState
 
@@ -169,6 +171,17 @@ def count_missing(
         for role in slots(one)
     ]
     return len(able), len(unfilled(able))
+
+
+def is_for_vehicle(task: Task, config: CoordinatorConfig, ledger: Ledger) -> bool:
+    """Whether a task asks for a vehicle, or sets out with others and only a vehicle is able."""
+    if needs_vehicle(task.spec, ledger.vehicles):
+        return True
+    if not (task.group and ledger.vehicles):
+        return False
+    teams = config.founders, vehicle_profiles(config, ledger)
+    robots, vehicles = (count_missing([task.spec], config.skills, one)[1] for one in teams)
+    return robots > 0 and not vehicles
 
 
 def is_beyond(task_id: TaskId, config: CoordinatorConfig, ledger: Ledger) -> bool:

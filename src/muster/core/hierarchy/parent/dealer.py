@@ -34,6 +34,7 @@ from muster.core.coordinator.leader.station_chooser import CHOICE_KEY
 from muster.core.coordinator.planning.backlog_plan import is_loose
 from muster.core.coordinator.planning.batch import BatchWindow
 from muster.core.coordinator.planning.site_rules import body_of, rules_around_load
+from muster.core.coordinator.requests.company import is_for_vehicle
 from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.hierarchy.base.summary import guess
 from muster.core.hierarchy.parent.attendance import Attendance
@@ -46,7 +47,6 @@ from muster.core.ledger.ranking.shortlist import Shortlist, front_of
 from muster.core.ledger.task import Task
 from muster.core.queues import AGES
 from muster.core.services.interface import Services
-from muster.core.services.vehicles.types.config import needs_vehicle
 from muster.core.types import GroupId, Instant, RobotId, TaskId, TaskState
 
 ASKED = 3
@@ -285,7 +285,7 @@ class Dealer:
             self._outbox.send(self._attendance.contacts[unit], offer)
 
     def _for_robots(self, company: Company) -> Company:
-        return tuple(x for x in company if not needs_vehicle(x.spec, self._ledger.vehicles))
+        return tuple(x for x in company if not is_for_vehicle(x, self._config, self._ledger))
 
     def _totals(
         self, company: Company, costs: Mapping[TaskId, Mapping[GroupId, float]]

@@ -17,13 +17,12 @@ from muster.core.allocation.messages import Call
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import vehicle_profiles
 from muster.core.coordinator.planning.planner import Planner
-from muster.core.coordinator.requests.company import count_missing
+from muster.core.coordinator.requests.company import count_missing, is_for_vehicle
 from muster.core.ledger.hand_over.turns import loaded_with
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.membership.watch import Watch
 from muster.core.services.interface import Service
-from muster.core.services.vehicles.types.config import needs_vehicle
 from muster.core.types import Instant, RobotId, TaskId
 from muster.extensions.vehicles.rules.bids import VehicleBids
 
@@ -77,7 +76,7 @@ class VehicleOffers(Service):
             task.id
             for task in tasks
             if loaded in ('', task.id)
-            and (not task.group or needs_vehicle(task.spec, ledger.vehicles))
+            and (not task.group or is_for_vehicle(task, self._config, ledger))
             and sum(one.spec.priority >= task.spec.priority for one in held) < MOST_HELD
             and not count_missing([task.spec], self._config.skills, itself)[1]
         )
