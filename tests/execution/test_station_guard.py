@@ -114,6 +114,20 @@ def test_a_drop_without_admission_keeps_its_load_and_names_a_clear_spot():
     assert robot.run().grip is False
 
 
+@pytest.mark.parametrize(('at', 'keeps'), [(OTHER - 1.5, True), (OTHER + 1.5, False)])
+def test_a_load_that_is_given_up_is_not_set_on_the_vehicle_ahead(at, keeps):
+    robot = Hands(at=A - 0.3, stations={}, meeting='c')
+    robot.pick('a')
+    robot.begin('go_to', 'c', walk(OTHER), step=1)
+    robot.at = at
+    robot.sees(True, T=at + 0.3)
+    robot.skill.wish = SkillStep(outcome=Outcome.STOPPED, grip=False)
+    assert robot.run().grip is (None if keeps else False)
+    if keeps:
+        spot = robot.executor.whereabouts.load.set_down_at
+        assert abs(complex(spot.x, spot.y) - OTHER) > 2.5
+
+
 @pytest.mark.parametrize(('lease_s', 'puts_back'), [(1.0, True), (0.0, False)])
 def test_a_load_is_put_back_into_its_source_only_under_a_lease(lease_s, puts_back):
     robot = Hands()

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from typing import Any
 
 import pytest
@@ -165,6 +166,20 @@ def test_a_vehicle_comes_back_to_its_meeting_after_an_evacuation(moment: str) ->
     yard.play()
     yard.assert_delivered()
     assert yard.parts().carry.attempt > 1
+
+
+def test_the_hands_of_a_loader_avoid_the_vehicle_until_they_are_let_reach_over_it():
+    yard, avoided = HandOverYard(), {}
+
+    def note(moment, parts):
+        avoided[moment] = yard.robots[parts.load.robot].body._authority.hands.meeting
+        yard.is_over = lambda: len(avoided) == 2
+
+    for moment in ('bringing', 'loading'):
+        act = partial(note, moment)
+        yard.when(MOMENTS[moment], lambda x, act=act: yard.agenda.after(0.5, partial(act, x)))
+    yard.run()
+    assert avoided == {'bringing': 's', 'loading': ''}
 
 
 @pytest.mark.soak

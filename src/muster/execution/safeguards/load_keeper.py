@@ -247,7 +247,8 @@ class LoadKeeper:
         if chosen is None or chosen[1] != conditions or is_elsewhere:
             site, source = self._site(), self.cargo[1].source if self.cargo else None
             loads = self.stations.lying.in_sight(view).values()
-            rules = self._avoided, source, (*self.stations.stations(), *loads)
+            avoided = *self._avoided, *self.stations.meetings()
+            rules = avoided, source, (*self.stations.stations(), *loads)
             spot = site.nearest(here, conditions, True, *rules)
             is_closed = self.stations.closed_for_release(view)
             if spot is None and (is_closed or not site.is_clear(here, conditions, False)):

@@ -22,7 +22,7 @@ from collections.abc import Mapping
 from muster.core.coordinator.base.config import DRIVE, WALK
 from muster.core.coordinator.base.effects import RuleHands
 from muster.core.ledger.cargo import NOT_PARCELS
-from muster.core.ledger.hand_over.parts import REACH
+from muster.core.ledger.hand_over.parts import MOST_REACH_M, REACH
 from muster.core.loads import (
     CARRY,
     DROP,
@@ -40,6 +40,7 @@ from muster.core.waits import Wait, WaitKind
 from muster.execution.authority import Authority
 from muster.execution.execution import Execution
 from muster.execution.safeguards.load_tracker import (
+    HANDS_M,
     OWN_M,
     LoadTracker,
     hands_of,
@@ -159,6 +160,8 @@ class StationGuard:
         """Return whether a load that was given up must not be set down here."""
         if view.is_fallen:
             return False
+        if any(_may_reach_over(view.pose, one) for one in self.meetings()):
+            return True  # The vehicle would drive off with a load that nobody knows to be on it.
         hands = hands_of(view)
         at = _after_braking(hands, view)
         name, loads = self._station_at(at), self.lying.in_sight(view)
@@ -192,6 +195,11 @@ class StationGuard:
         """Return where the stations are."""
         places = self._tracker.places
         return [places[name] for name in self._rules.stations if name in places]
+
+    def meetings(self) -> list[Pose2D]:
+        """Return where a vehicle may wait that the robot must not load yet."""
+        place = self._tracker.places.get(self._rules.meeting)
+        return [] if place is None else [place]
 
     def reaches(self) -> list[tuple[Pose2D, float]]:
         """Return the place of each station, and how far [m] its machine reaches."""
@@ -538,3 +546,10 @@ def _ended(
     if outcome is Outcome.TASK_FAILED and not trouble:
         trouble = Trouble.OTHER
     return SkillStep(progress=work.last.progress, outcome=outcome, detail=detail, trouble=trouble)
+
+
+def _may_reach_over(robot: Pose2D, vehicle: Pose2D) -> bool:
+    """Return whether a robot that opens its hands now could set its load on a vehicle."""
+    off = math.atan2(vehicle.y - robot.y, vehicle.x - robot.x) - robot.yaw
+    is_facing = abs(math.remainder(off, math.tau)) < math.pi / 4
+    return is_facing and separation(robot, vehicle) < MOST_REACH_M + HANDS_M

@@ -156,6 +156,8 @@ class RuleHands(msgspec.Struct, frozen=True):
     """[m/s] allowed with containers, because of what is in them."""
     aboard_speed: float = math.inf
     """[m/s] allowed with what a machine has put on the robot, which its hands do not sense."""
+    meeting: str = ''
+    """The place of the vehicle that the robot is to load, until it is let reach over that."""
 
 
 class SwitchSite(msgspec.Struct, frozen=True):

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from muster.core.coordinator.base.effects import RuleHands
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.ledger.features import BASELINE
+from muster.core.ledger.hand_over.parts import LOADER_MEETS
 from muster.core.ledger.jobs.visits import load_of
 from muster.core.ledger.loads.access import where_lying
 from muster.core.ledger.loads.table import Location
@@ -59,12 +60,23 @@ class HandRules:
             inherited=self._inherited or (),
             reaches={k: x.reach.metres for k, x in config.stations.items() if x.reach},
             containers=config.containers,
+            meeting=self._meeting(step),
         )
         if config.load_kinds:
             rules = self._with_speeds(rules, step)
         if rules != self._told:
             self._told = rules
             state.outbox.rule_hands(rules)
+
+    def _meeting(self, step: int) -> str:
+        """The place stays after an attempt, because its load may be set down in an errand."""
+        running, ledger = self._state.running, self._state.replica.ledger
+        if running is None or running.errand is not None:
+            return self._told.meeting
+        task = ledger.tasks.get(running.task_id)
+        is_loader = task is not None and task.hand_over and task.hand_over.parts[0] == task.id
+        is_early = is_loader and step <= LOADER_MEETS + 1
+        return running.spec.steps[LOADER_MEETS - 1].stops[0].place if is_early else ''
 
     def _with_speeds(self, rules: RuleHands, step: int) -> RuleHands:
         state, ledger = self._state, self._state.replica.ledger
