@@ -18,6 +18,8 @@ from functools import partial
 
 from muster.client.incidents import incidents_of
 from muster.core.alerts import OF_THE_LEADER, TEAM, Cause, Condition, Facts
+from muster.core.ledger.loads.table import Location
+from muster.core.loads import LIES_AT_M
 from muster.core.progress.alerts import (
     DEAD_SPOT,
     KEEPS_FAILING,
@@ -229,12 +231,24 @@ class Operator:
         elif remedy.operation == 'remove_load':
             crew.clear_load(str(remedy.arguments['name']))
             crew.apply(remedy)
+        elif remedy.operation == 'report_station' and remedy.arguments['state'] == 'empty':
+            self._take_out_deliveries(str(remedy.arguments['name']))
+            crew.apply(remedy)
         elif remedy.operation == 'locate':
             crew.locate(robot)
         elif remedy.operation == 'help_take':
             crew.apply(Remedy('', 'help_retry', remedy.arguments))
         elif remedy.operation != 'get_up' or self._run.robots[robot].body.has_fallen:
             crew.apply(remedy)
+
+    def _take_out_deliveries(self, station: str) -> None:
+        """Most spare parcels vanish when they are delivered, but not one that lay there before."""
+        ledger, parcels = self._run.ledger, self._run.terrain.parcels
+        for row in ledger.loads.held_by(Location.STATION, station):
+            at = parcels.lying_at(row.name) if row.name in parcels.poses else None
+            is_there = at and row.report.at and separation(at, row.report.at) < LIES_AT_M
+            if is_there and row.task_id not in ledger.index.open:
+                self._crew.clear_load(row.name)
 
     def _prefers_to_carry(self, robot: RobotId) -> bool:
         return robot in self._crew.in_workshop or self._rng.random() < 0.5
