@@ -150,7 +150,7 @@ class ExecutorBody(SimulatedBody):
         """The attempt for which the checkers count the body as working."""
         self._ending: tuple[Execution, SkillStep] | None = None
         """An attempt that has ended, while its skill still has something running."""
-        self._is_keeping_place = False
+        self._is_keeping_place = self._is_towed = False
         self.watch = SkillWatch()
         self._due = math.inf
         self._zones = config.zones
@@ -520,8 +520,9 @@ class ExecutorBody(SimulatedBody):
         zone = self._zone[1]
         self._traffic.stands(self.robot)
         guard = self.executor.guard if self.executor is not None else None
-        is_towed = guard is not None and guard.load.is_towed  # Its leader has the zone for both.
-        if zone and self.is_commanded_to_walk() and not is_towed:
+        if guard is not None:  # The last command outlasts the process for a moment.
+            self._is_towed = guard.load.is_towed  # Its leader has the zone for both.
+        if zone and self.is_commanded_to_walk() and not self._is_towed:
             is_retreating = bool(self._config.radio.retreat_m) and self._occupying is None
             self._traffic.walks(self.robot, zone, is_retreating)
         self._traffic.comes_to(self.robot, zone)
