@@ -400,3 +400,16 @@ def test_a_robot_that_has_backed_out_of_an_aisle_twice_takes_its_turn(
             finish(team, team.client.submit('go_to', ['a']))
             team.client.submit('go_to', ['c'])
             assert gives_way(team, 7)
+
+
+def test_a_robot_does_not_back_all_the_way_out_for_somebody_who_has_turned_back(tmp_path):
+    slow = {'motion': {'speed': 0.2}}
+    with team_in(tmp_path, {'view_deg': 200}, [(6, 0, 0)], slow, **DEAD_END) as team:
+        task = team.client.submit('go_to', ['10.5,0'])
+        walk(team, [10 + 0j, 8 + 0j, 10 + 0j])
+        nearest_exit = where(team).real
+        for _ in range(25):
+            team.run(1)
+            nearest_exit = min(nearest_exit, where(team).real)
+        assert 4 < nearest_exit < 6.2
+        finish(team, task)

@@ -35,7 +35,7 @@ from muster.execution.people.precedence import (
     Situation,
     first_person,
 )
-from muster.execution.people.tracks import PeopleTracks
+from muster.execution.people.tracks import WALKING_SPEED, PeopleTracks
 from muster.execution.people.waiting_spots import Needs, ranked_spots, room_along
 from muster.execution.route_follower import TURN_LIMIT
 from muster.execution.safeguards.rule_keeper import RuleKeeper
@@ -61,6 +61,8 @@ class GivingWay:
         """The spots on which the body has been in somebody's way during this wait."""
         self._awaited, self._seen_at = 0j, 0.0
         """Where the person was last seen in the way, and when."""
+        self._was_leaving = False
+        """They then walked away from the robot."""
         self._path: list[complex] = []
         """The body's path when it began to wait."""
         self._stop: Pose2D | None = None
@@ -113,12 +115,15 @@ class GivingWay:
     def _must_wait(self, walk: Approach, view: BodyView, situation: Situation, now: float) -> bool:
         """Whether somebody goes first, or did so when the body last saw them."""
         if (person := first_person(self._people, walk, situation)) is not None:
-            self._awaited, self._seen_at = person, now
+            self._awaited, self._seen_at, away = person, now, person - walk.here
+            velocity = next(one.velocity for one in self._people.tracks if one.at == person)
+            self._was_leaving = (velocity * away.conjugate()).real > WALKING_SPEED * abs(away)
             return True
         is_seen = any(abs(one.at - self._awaited) <= IN_WAY_M for one in self._people.tracks)
         if self._spot is None or is_seen:
             return False
-        if math.hypot(view.velocity.vx, view.velocity.vy, view.velocity.wz) > MOVING:
+        is_moving = math.hypot(view.velocity.vx, view.velocity.vy, view.velocity.wz) > MOVING
+        if is_moving and not self._was_leaving:
             self._seen_at = now  # It has yet to reach its spot, and to look from there.
         is_due = now - self._seen_at > HIDDEN_S
         self._has_looked |= is_due
