@@ -217,8 +217,11 @@ class Operator:
         since = self._run.node_time - REFILL_S
         empty = {x.blocked_by for x in waits if x.detail == 'empty' and x.since < since}
         for name in sorted(empty & names & self._run.ledger.stations.keys()):
-            stock = {'name': name, 'state': 'ready', 'count': 1}
-            self._crew.apply(Remedy('', 'report_station', stock))
+            self._refill(name)
+
+    def _refill(self, name: str) -> None:
+        report = partial(self._crew.client.report_station, name, 'ready', count=1)
+        self._crew.ask('report_station', lambda request_id: report(request_id=request_id))
 
     def _follow(self, remedy: Remedy) -> None:
         crew, robot = self._crew, str(remedy.arguments.get('robot', ''))
