@@ -4,10 +4,13 @@
 """An alert is about one subject, and a pager rings once for it, whoever leads."""
 
 import pytest
+from tests.virtual_plant import Plant, step, work
 
 from muster.api.notices import Conditions, Listener
 from muster.core.alerts import MOST_SUBJECTS, Cause, Subject, alert_id, renewed
 from muster.core.coordinator.base.effects import Warn
+from muster.core.types import TaskState
+from muster.core.waits import WaitKind
 
 from .test_progress import rooms
 
@@ -121,3 +124,22 @@ def test_a_flood_is_limited_and_displaces_no_open_alert():
 def test_odd_names_get_distinct_plain_ids():
     ids = {alert_id('floor_blocked', name) for name in ('a b', 'a/b', 'a_b', 'ü' * 300)}
     assert len(ids) == 4 and all(x.isascii() and len(x) < 255 and '/' not in x for x in ids)
+
+
+def test_a_robot_asks_for_no_confirmation_that_the_ledger_could_not_take(tmp_path):
+    with Plant(tmp_path, 'aa') as plant:
+
+        def wait():
+            host = plant.simulation.robots['r1']
+            return host.host.robot_view(host.now()).wait
+
+        order = plant.client.submit_mission([work('a', s=3), step('confirm')], robot='r1')
+        plant.run_until(lambda: plant.worked)
+        plant.run(2)
+        plant.cut_power('r2')
+        plant.run(10)
+        assert wait().kind is WaitKind.LEADER
+        plant.switch_on('r2')
+        plant.run_until(lambda: wait() and wait().kind is WaitKind.CONFIRMATION, 20)
+        plant.client.confirm(order.id)
+        assert order.wait(10).state is TaskState.DONE

@@ -54,6 +54,7 @@ from muster.core.waits import Wait, WaitKind
 NEARLY_THERE_M = 2.5
 """[m] from its station within which a robot does not stop for a better one."""
 _AT_FIRST = {CONFIRM: Wait(WaitKind.CONFIRMATION), MEET: Wait(WaitKind.PARTNER)}
+_FOR_LEADER = Wait(WaitKind.LEADER)
 
 
 class MissionRun:
@@ -106,9 +107,11 @@ class MissionRun:
             return None
         if running.stopping_because:
             return self._end(Outcome.STOPPED, running.stopping_because)
+        step = self._steps[self._index]
+        if step.kind in WAITS:
+            self._follow_record()
         if running.is_suspended:
             return None
-        step = self._steps[self._index]
         if (known := self._clearance()) is not None:
             has_ended = known.action is not None and known.action.status in StepStatus.FINAL
             if not self._walk(self.clear.walk_back(self._steps[self._index + has_ended :])):
@@ -379,9 +382,18 @@ class MissionRun:
             self._state.suspension.keep_from_now(running)
         self._show_wait()
 
-    def _show_wait(self) -> None:
+    def _follow_record(self) -> None:
+        """Nobody can confirm a step, or meet the robot at it, until the ledger has that step."""
+        known = self._ledger.tasks[self.running.task_id].progress
+        if known is not None and is_same_step(self._progress(), known):
+            if self.running.wait == _FOR_LEADER:
+                self._show_wait()
+        elif not self._state.has_lease:
+            self._show_wait(_FOR_LEADER)
+
+    def _show_wait(self, wait: Wait | None = None) -> None:
         running = self.running
-        running.wait = _AT_FIRST.get(self._steps[self._index].kind)
+        running.wait = wait or _AT_FIRST.get(self._steps[self._index].kind)
         self._show(0.0, running.wait.activity if running.wait else 'starting')
 
     def _show(self, share: float, activity: str) -> None:
