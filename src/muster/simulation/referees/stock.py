@@ -94,7 +94,10 @@ class StockChecker(Checker):
             move = move._replace(before=None)  # The team has never counted it there.
         if move.how in ('person', 'fall', 'slip'):
             row = self._run.ledger.loads.rows.get(move.name)
-            if row is not None and (row.location, row.holder) == (Location.STATION, before):
+            is_listed = row is not None and row.location == Location.STATION
+            if row is not None and is_listed and move.how == 'person' and move.robot:
+                before = row.holder  # The hands had been told to open there.
+            elif row is not None and is_listed and row.holder == before:
                 self._unsensed.grasp(move.name, before)  # A robot has reported that it fell there.
             self._unsensed.move(move.name, before, after)
             if before and move.name not in self._run.ledger.loads.rows:
