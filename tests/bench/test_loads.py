@@ -115,6 +115,8 @@ ONCE_FAILED_WITH_ORDERS = {
     26322: 'a wrong count raised no alert while the task that had missed its load waited',
     26956: 'the checker forgot that a person had moved a load to another slot of its source',
     27500: 'a task kept the slot that another one needed to set down the load which it named',
+    28572: 'a robot kept the spot beside a box on which a teammate had set a load down since',
+    28617: 'the checker expected a load that a person took from opening hands to be missed',
 }
 
 

@@ -302,6 +302,9 @@ class CarryParcel:
         if self._must_fetch(body):
             return self._enter(self._bring, body)
         placing = self._placing if self._before_box else None
+        if placing and (spot := placing.other_spot(body, self._stand)):
+            self._before_box = spot
+            return self._enter(self._bring, body)
         turn = placing.turn(body) if placing else facing(body.pose.yaw, self._stand.yaw)
         if turn is not None and self._elapsed(body) <= AIM_S:
             return self._doing(f'turning at {self._place_name}', turn)

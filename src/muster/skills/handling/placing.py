@@ -56,6 +56,10 @@ class Placing:
         )
         return max(spots, key=lambda at: self._margin_m(at, body.keep_clear), default=None)
 
+    def other_spot(self, body: BodyView, chosen: Pose2D) -> Pose2D | None:
+        """Return where to stand instead, if a load has come to lie at the chosen spot since."""
+        return self.spot(body) if self._margin_m(chosen, body.keep_clear) < -SAME_M else None
+
     def turn(self, body: BodyView) -> Twist2D | None:
         """Return the command for a robot on its spot, or None once its hands may open."""
 
