@@ -255,7 +255,8 @@ def test_a_silent_vehicle_is_blamed_for_blocking_only_if_the_broker_runs(fault):
     yard.limit_waits(False)
     assert not yard.run().violation
     alerts = yard.robots['robot_1'].host.traffic.progress.alerts
-    assert any('cart' in str(one) for one in alerts) == isinstance(fault, BrokerCut)
+    told = [(one.text, one.remedies, one.causes) for one in alerts]
+    assert ('cart' in str(told)) == isinstance(fault, BrokerCut)
     assert yard.task('walk').state is TaskState.PENDING
 
 
