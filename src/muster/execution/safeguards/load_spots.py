@@ -13,7 +13,7 @@ That walk is shown as `set_down@ROBOT`. The robot gives its task back only when 
   robot that is paused by name keeps it.
 - It is at a station that is full, or to which it is not admitted, or it sees another load within
   1 m outside a station: It keeps the load until it has left, unless it falls.
-- It faces a vehicle that it is not yet let load: It keeps the load until it has left.
+- It faces a vehicle that it may not load yet: It keeps the load until it has left.
 - It is in a lift: It keeps the load until it is outside. Only a fall or the end of its process
   leaves one in a cabin.
 """

@@ -157,7 +157,7 @@ class RuleHands(msgspec.Struct, frozen=True):
     aboard_speed: float = math.inf
     """[m/s] allowed with what a machine has put on the robot, which its hands do not sense."""
     meeting: str = ''
-    """The place of the vehicle that the robot is to load, until it is let reach over that."""
+    """The place of the vehicle that the robot is to load, until loading is allowed."""
 
 
 class SwitchSite(msgspec.Struct, frozen=True):
