@@ -208,3 +208,21 @@ def test_a_part_is_not_listed_in_a_box_that_was_moved_while_it_was_brought(tmp_p
         assert task.state is TaskState.FAILED and 'box_1' in task.detail
         holders = {one.name: one.holder for one in team.client.loads()}
         assert (holders['gear'], holders['box_1']) == ('gauge', 'press')
+
+
+@pytest.mark.parametrize('share', [0.2, 0.3, 0.4, 0.6])
+def test_a_drop_stays_at_its_stop_when_a_second_load_appears_beside_it(tmp_path, share):
+    with shop(tmp_path, {'box_2': 'gauge', 'box_1': 'n2'}) as team:
+
+        def offset():
+            at = team.locate_load('gear').pose
+            return complex(at.x - X, at.y - Y)
+
+        order = team.client.submit('carry_parcel', ['conveyor', 'gauge'], parameters=GEAR)
+        team.run_until(lambda: abs(offset()) < 0.4, 120)
+        team.run_until(lambda: abs(offset()) > 0.8, 20)
+        aside = share * offset()
+        team.move_load('box_1', (X + aside.real, Y + aside.imag))
+        assert order.wait(120).state is TaskState.DONE
+        assert_lies_clear(team)
+        assert abs(offset()) < 1.0

@@ -27,6 +27,8 @@ RINGS_M = (0.0, 0.3, 0.6, 0.75, (CLEAR_M + LIES_AT_M) / 2)
 """[m] from the stop at which spots are tried. The last is clear of a load on the stop itself."""
 AMPLE_M = 0.2
 """[m] of margin beyond which no spot is better than another."""
+INSIDE_M = 0.05
+"""[m] by which a load must lie within the stop, however near another load that leaves it."""
 LONG_ARMS_M = 0.55
 """[m] ahead of it at which a body with long arms sets a load down."""
 TURN_M = 0.02
@@ -57,16 +59,20 @@ class Placing:
         return max(spots, key=lambda at: self._margin_m(at, body.keep_clear), default=None)
 
     def other_spot(self, body: BodyView, chosen: Pose2D) -> Pose2D | None:
-        """Return where to stand instead, if a load has come to lie at the chosen spot since."""
-        return self.spot(body) if self._margin_m(chosen, body.keep_clear) < -SAME_M else None
+        """Return where to stand instead, if a load that was not known when the spot was chosen
+        leaves the hands no good place there."""
+        places = (chosen, *_around(body.pose, HANDS_M))
+        is_spoilt = all(self._margin_m(at, body.keep_clear) <= 0 for at in places)
+        return self.spot(body) if is_spoilt else None
 
     def turn(self, body: BodyView) -> Twist2D | None:
         """Return the command for a robot on its spot, or None once its hands may open."""
 
-        def worth_m(hands: tuple[Pose2D, Pose2D]) -> float:
+        def worth_m(hands: tuple[Pose2D, Pose2D]) -> tuple[float, float]:
             near_m, far_m = (self._margin_m(at, body.keep_clear) for at in hands)
             turn = abs(wrapped(hands[0].yaw - body.pose.yaw))
-            return min(near_m, far_m + AMPLE_M / 2) - TURN_M * turn
+            inside_m = min(LIES_AT_M - separation(hands[0], self._stop), INSIDE_M)
+            return inside_m, min(near_m, far_m + AMPLE_M / 2) - TURN_M * turn
 
         options = zip(_around(body.pose, HANDS_M), _around(body.pose, LONG_ARMS_M), strict=True)
         command = facing(body.pose.yaw, max(options, key=worth_m)[0].yaw)
