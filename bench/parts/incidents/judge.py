@@ -109,6 +109,8 @@ class JudgedShift(ShiftRun):
         self._shown: dict[str, Cause | None] = {}
         self._people: dict[str, Pose2D] = {}
         self._away: set[str] = set()
+        self._stops = NO_STOPS
+        """As last committed. After a restart of all, no ledger has them until one leads."""
         self._moved_at: dict[str, float] = {}
         """When each robot was last carried off the floor, or back."""
         self._heard_at: dict[Key, float] = {}
@@ -174,7 +176,7 @@ class JudgedShift(ShiftRun):
         powered = [x for x in truth.bodies if not truth.holds(x, Fact.SILENT)]
         running = {x for x in powered if not truth.holds(x, Fact.DISMISSED)}
         stopped = {name for name in powered if truth.holds(name, Fact.STOPPED)}
-        stops = truth.ledger.duty.stops or NO_STOPS
+        stops = self._stops = truth.ledger.duty.stops or self._stops
         is_held = any(stops.holds(x) and x not in stops.held_by_name() for x in stopped)
         if is_held or (running and stopped >= running):
             yield 'team_stopped', ''
@@ -214,7 +216,7 @@ class JudgedShift(ShiftRun):
         everybody = self._newest.get(('team_stopped', ''))
         if cause is None or everybody is None or cause.key[0] != 'stopped':
             return cause
-        is_named = cause.key[1] in (self._truth.ledger.duty.stops or NO_STOPS).held_by_name()
+        is_named = cause.key[1] in self._stops.held_by_name()
         is_left = is_named and cause.seen_at > everybody.seen_at
         return cause if is_left or cause.began > everybody.began else everybody
 
