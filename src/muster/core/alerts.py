@@ -71,7 +71,7 @@ class Facts(msgspec.Struct, frozen=True):
     robot: RobotId = ''
     """One that is involved, if the subject is something else."""
     near: str = ''
-    """The place that the text names."""
+    """The place or lift that the text names."""
     is_jam: bool = False
     refusing: tuple[RobotId, ...] = ()
     """The robots whose refusals of a task the text quotes."""

@@ -6,7 +6,7 @@
 import pytest
 from tests.core.floor.desk import strip
 from tests.plane import first, pose
-from tests.small_sites import STREET, ZONED
+from tests.small_sites import STREET, ZONED, tower
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.floor.messages import Doubt, FailingTask, Immobility, Obstruction, Stall
@@ -38,6 +38,14 @@ def test_a_robot_that_cannot_move_is_reported_after_30_seconds(cause, task, code
     ]
     watch.report('me', 0)
     assert watch.alerts() == {}
+
+
+def test_a_robot_in_a_cabin_is_placed_in_its_lift_and_on_no_level():
+    watch = Watch(tower())
+    for x, place in ((7.5, 'lobby_low'), (9.5, 'lift'), (10, 'lift')):
+        watch.report('me', x + 3j, level='low', stall=Stall(30, Immobility.FALLEN))
+        assert watch.alerts() == {'me': 'robot_down'}
+        assert [line.facts.near for line in watch.lines] == [place]
 
 
 @pytest.mark.parametrize('changes_site', [False, True])

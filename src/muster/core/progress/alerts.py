@@ -11,6 +11,7 @@ silence from its election.
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
 
 from muster.core.alerts import MOST_NAMED, TEAM, Cause, Condition, Facts, Subject, cause_of
 from muster.core.floor.coverage import marked_area_of
@@ -89,6 +90,11 @@ _UNHEARD = (
 _JAMMED = 'the traffic is jammed: take its task back, or move a robot away'
 
 
+class _Place(NamedTuple):
+    relation: str
+    name: str
+
+
 def subject_of(walker: Walker) -> Subject:
     """A robot or a vehicle as the subject of an alert."""
     return Subject('vehicle' if walker.is_vehicle else 'robot', walker.name)
@@ -125,17 +131,19 @@ class RobotAlerts:
         self._places = {name: x for name, x in self._places.items() if name in named}
         return lines
 
-    def _place(self, walker: Walker, roadmap: Roadmap) -> str:
+    def _place(self, walker: Walker, roadmap: Roadmap) -> _Place:
         """A robot that paces keeps its place, because a new text must be acknowledged anew."""
         held = walker.request.held
         at, count = held.line[0], len(held.line)
         if walker.request.number < 0:  # It may be anywhere on the floor that the ledger records.
             at = (held.line[(count - 1) // 2] + held.line[count // 2]) / 2
         pose = Pose2D(at.real, at.imag, 0.0, held.level)
+        if lift := roadmap.lift_at(pose):  # The cabin may carry it on to any level.
+            return _Place('in lift', lift)
         known = self._places.get(walker.name)
         if known is None or separation(known[0], pose) > roadmap.access_m:
             known = self._places[walker.name] = pose, roadmap.name_near(pose)
-        return known[1]
+        return _Place('near', known[1])
 
 
 def about_barrier(barrier: Barrier) -> Cause:
@@ -209,7 +217,7 @@ def _code(finding: Finding) -> str:
     return 'robot_stuck' if keeps_work or stall.cause in (None, Immobility.WAITING) else ''
 
 
-def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: bool) -> Cause:
+def _line(code: str, finding: Finding, place: _Place, roadmap: Roadmap, has_left: bool) -> Cause:
     robot, stall = finding.walker.name, finding.stall
     is_jam, missing = False, ''
     if stall.cause is not None and stall.cause is not Immobility.WAITING:
@@ -232,10 +240,10 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: b
             f'fetch it, and then run `muster locate {robot}`, or {_CLEAR.format(robot=robot)}'
         )
     blocks = ', and blocks others' if finding.is_blocking else ''
-    what = f'{robot}, near {place}, {state}{blocks}'
+    what = f'{robot}, {place.relation} {place.name}, {state}{blocks}'
     condition = Condition[stall.cause.name] if stall.cause else Condition.STALLED
     condition = Condition.HAS_LEFT if is_silent and has_left else condition
-    facts = Facts(condition, stall.wait, near=place, is_jam=is_jam)
+    facts = Facts(condition, stall.wait, near=place.name, is_jam=is_jam)
     is_paused = stall.wait is not None and stall.wait.kind is WaitKind.PAUSE
     involved = (TEAM.name,) * (is_paused or condition is Condition.TEAM_PAUSED)
     involved += (finding.obstacle,) * bool(finding.obstacle and condition is Condition.WAITING)

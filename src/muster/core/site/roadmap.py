@@ -323,6 +323,14 @@ class Roadmap:
             return name
         return f'({pose.x:.0f}, {pose.y:.0f})' + (f' on {pose.level}' if pose.level else '')
 
+    def lift_at(self, pose: Pose2D) -> str:
+        """The name of the lift in whose cabin a pose lies, or ''."""
+        pose = self.on_level(pose)
+        for name, lift in self.rules.lifts.items():
+            if any(separation(self.places[one], pose) < lift.width_m / 2 for one in lift.stops):
+                return name
+        return ''
+
     def speed_limit(self, here: Pose2D, towards: Pose2D) -> float:
         """[m/s] on the lane that a robot follows from a pose towards another; inf for none."""
         if not self.rules.speed_limits:

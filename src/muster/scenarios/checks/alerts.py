@@ -210,16 +210,19 @@ class Alerts:
     def _is_near(self, robot: RobotId, place: str) -> bool:
         truth, world = self._truth, self._truth.world
         drives_unheard = robot in truth.vehicles and truth.held(robot, Fact.SILENT)
-        if place not in world.places or drives_unheard or not truth.holds(robot, Fact.STANDING):
+        is_known = place in world.places or place in world.lifts
+        if not is_known or drives_unheard or not truth.holds(robot, Fact.STANDING):
             return True
         places, spots = list(map(world.pose_of, world.places)), truth.spots_of(robot)
         if truth.held(robot, Fact.SILENT, Fact.CUT_OFF):
             spots.append(truth.tracks[robot].lost_pose)
-        for lift in world.lifts.values() if truth.held(robot, Fact.CUT_OFF) else ():
-            cabins = list(map(world.pose_of, lift.places))  # It may have ridden on unheard.
-            spots += cabins * any(separation(spots[0], at) < lift.width / 2 for at in cabins)
+        said = world.lifts[place].places if place in world.lifts else (place,)
         nearest_m = {at: min(separation(at, x) for x in places) for at in spots}
-        return any(separation(x, world.pose_of(place)) <= nearest_m[x] + AT_PLACE_M for x in spots)
+        return any(
+            separation(at, world.pose_of(name)) <= nearest_m[at] + AT_PLACE_M
+            for at in spots
+            for name in said
+        )
 
     def _is_in(self, robot: RobotId, condition: Condition, wait: Wait | None) -> bool:
         true = {one for name, one in self._waits.true_at if name == robot}
