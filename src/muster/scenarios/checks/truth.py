@@ -19,7 +19,16 @@ from muster.core.floor.geometry import to_line
 from muster.core.ledger.task import Task
 from muster.core.membership.clocks import TOLERANCE_S
 from muster.core.stations import OUT_OF_SERVICE
-from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, StepStatus, TaskId, separation
+from muster.core.types import (
+    CONFIRM,
+    Outcome,
+    Pose2D,
+    RobotId,
+    StepStatus,
+    TaskId,
+    TaskState,
+    separation,
+)
 from muster.execution.people.memory import KEEP_S
 from muster.execution.senses.inputs import BATTERY, SIGHTINGS
 from muster.execution.skills import SkillStep
@@ -490,6 +499,10 @@ class Truth:
         for fact, operation, subjects in recorded:
             yield from ((fact, one) for kind, one in accepted if kind == operation)
             yield from ((fact, one) for one in subjects if self.orders.has(operation, one))
+        for name in self.vehicles.keys() & duty.paused:  # The team pauses it for a load on board.
+            carries = (x for x in ledger.tasks.values() if x.spec.robot == name and x.is_loaded)
+            if any(x.state in (TaskState.FAILED, TaskState.CANCELLED) for x in carries):
+                yield Fact.PAUSED, name
         for ends in ledger.closed_lanes:
             if not {*ends}.isdisjoint(duty.sites.former_names.values() if duty.sites else ()):
                 yield Fact.CLOSED, lane_name(*ends)  # The order had other names.
