@@ -298,6 +298,16 @@ def test_a_task_that_no_vehicle_of_several_squads_can_do_raises_an_alert():
     team.until(lambda: 'island' in team.alert('tasks_blocked'), 80.0)
 
 
+def test_tasks_wait_for_a_vehicle_in_one_state_at_a_time():
+    team = Team()
+    team.yard.ask(team.now, PauseRobot('pause', 'cart', True))
+    team.drive()
+    team.until(lambda: 'resume --robot cart' in team.alert('tasks_blocked'), 70.0)
+    team.yard.inflict(faults.BrokerCut(0.0, 40.0, ('cart',)))
+    remedies = 'resume --robot cart', 'floor clear cart'
+    team.always(lambda: sum(x in team.alert('tasks_blocked') for x in remedies) == 1, 60.0)
+
+
 # Supervision
 
 

@@ -201,6 +201,8 @@ def advice_for(
     state, advice = (x.format(robot=robot) for x in _STATES[cause])
     if is_vehicle and cause is Immobility.STOPPED:
         state = 'has been told to stop'  # The order may not have reached it.
+    elif is_vehicle and cause is Immobility.PAUSED:  # A hand-over that is given up pauses it.
+        advice = f'take off any load whose task has ended, and {advice}'
     remedies = (remedy_for(_OPERATIONS[cause], robot),) if cause in _OPERATIONS else ()
     return f'{state} ({detail})' if detail else state, advice, remedies
 

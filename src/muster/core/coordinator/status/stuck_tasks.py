@@ -163,7 +163,9 @@ class StuckTasks:
         if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
             found = list(_of_robots(task, explanation, config, ledger, robots))
         for line, after_s in found:
-            key = line.subject.kind, line.subject.name, *(x.operation for x in line.remedies)
+            has_one_state = line.subject.kind in ('robot', 'vehicle')
+            remedies = () if has_one_state else line.remedies
+            key = line.subject.kind, line.subject.name, *(x.operation for x in remedies)
             cause = self._causes.setdefault(key, _Cause(line, task.id, now + after_s, now))
             if cause.seen_at != now:
                 cause.line, cause.task_id, cause.seen_at = line, task.id, now
