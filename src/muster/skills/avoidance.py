@@ -68,6 +68,7 @@ class _Track:
     position: complex
     velocity: complex
     seen_s: float
+    moved_s: float = -math.inf
 
 
 class Neighbourhood:
@@ -75,6 +76,8 @@ class Neighbourhood:
 
     MATCH_M = 0.6
     SMOOTHING = 0.35
+    STILL_M_S = 0.15
+    """[m/s] below which somebody stands, and is not about to make room."""
     RESTING_S = 0.3
     """[s] after which an unchanged reading means that everybody stands, not that it is old."""
 
@@ -93,11 +96,16 @@ class Neighbourhood:
         columns = states.view(np.float64).reshape(-1, 4)
         return columns[:, :2], columns[:, 2:]
 
-    def has_moving(self, here: Pose2D, within_m: float, faster_than: float) -> bool:
-        """Whether somebody near a pose exceeds a speed [m/s]."""
+    def has_moving(self, here: Pose2D, within_m: float) -> bool:
+        """Whether somebody near a pose moves."""
         at = complex(here.x, here.y)
         near = (one for one in self._tracks if abs(one.position - at) < within_m)
-        return any(abs(one.velocity) > faster_than for one in near)
+        return any(abs(one.velocity) > self.STILL_M_S for one in near)
+
+    def moved_since(self, since_s: float) -> list[Pose2D]:
+        """Where those are who have moved since a time."""
+        pairs = zip(self._last, self._tracks, strict=True)
+        return [pose for pose, track in pairs if track.moved_s > since_s]
 
     def _match(self, now_s: float, pose: Pose2D, old: list[_Track]) -> _Track:
         position = complex(pose.x, pose.y)
@@ -110,7 +118,8 @@ class Neighbourhood:
             return track
         moved = (position - track.position) / elapsed_s
         velocity = track.velocity + self.SMOOTHING * (moved - track.velocity)
-        return _Track(position, velocity, now_s)
+        moved_s = now_s if abs(velocity) > self.STILL_M_S else track.moved_s
+        return _Track(position, velocity, now_s, moved_s)
 
 
 @dataclass(frozen=True)

@@ -79,8 +79,6 @@ PATIENCE_S = float(DEFAULT_TABLE.obstacle.fail_s)
 """[s] the default of `BodyView.patience_s`."""
 OBSTACLE_M = 0.6
 """[m] ahead of a robot that is stuck at which the obstacle is taken to be."""
-STILL_M_S = 0.15
-"""[m/s] below which somebody stands, and is not about to make room."""
 LED_M = 1.0
 """[m] that a body is led before its route is looked at again."""
 ON_ROUTE_M, LED_WAYPOINTS = 0.6, 3
@@ -180,7 +178,7 @@ class Navigator:
             self._route = self._find_way(replace(body, is_led=True))
             self._headway.best_m = self._remaining(body.pose)
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
-        if self._neighbourhood.has_moving(here, 2 * CROWDED_M, STILL_M_S):
+        if self._neighbourhood.has_moving(here, 2 * CROWDED_M):
             self._traffic_s = body.now_s
         people = body.people.poses if body.people else ()
         if is_by_person := any(gap(here, at) < 2 * CROWDED_M for at in people):
@@ -270,8 +268,9 @@ class Navigator:
 
     def _manoeuvre(self, body: BodyView, others: Array, velocities: Array) -> Twist2D | None:
         """The command that ends a standoff; None if there is none."""
-        standoff, has_met = self._standoff, self._is_in_traffic(body)
-        route = standoff.begin(body, self._route, self._router, self._patience_s, has_met)
+        standoff = self._standoff
+        movers = self._neighbourhood.moved_since(body.now_s - (STUCK_S - PATIENT_S))
+        route = standoff.begin(body, self._route, self._router, self._patience_s, movers)
         self._route = route or self._route
         target = standoff.target(body)
         if target is None:

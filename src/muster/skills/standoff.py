@@ -12,7 +12,7 @@ other body steps back too.
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from dataclasses import dataclass
 
 from muster.core.traffic.detour import way_round
@@ -70,7 +70,7 @@ class Standoff:
         route: Sequence[Pose2D],
         router: Router,
         since_s: float,
-        has_met: bool,
+        movers: Container[Pose2D],
     ) -> tuple[Pose2D, ...]:
         """Begin a manoeuvre if one is due, and return the route that follows it; else none.
 
@@ -78,7 +78,7 @@ class Standoff:
         ----------
         router : has planned the route, under the present conditions.
         since_s : when the body last made headway.
-        has_met : somebody nearby has moved lately, and so is no obstacle.
+        movers : the neighbours that have moved lately, and so are no obstacles.
         """
         here, now = body.pose, body.now_s
         stuck_s = now - max(since_s, self._until_s + FIRST_S)
@@ -94,7 +94,7 @@ class Standoff:
             return rest
         floor = router.floor_at(here)
         ranks = [(round(floor.room_at(at), 1), at.x + at.y) for at in (here, other)]
-        is_due = (has_met and ranks[0] > ranks[1]) or stuck_s >= SECOND_S
+        is_due = (other in movers and ranks[0] > ranks[1]) or stuck_s >= SECOND_S
         spot = self._spot(body, other) if is_due and not self._has_tried(other, now) else None
         if spot is None:
             return ()
