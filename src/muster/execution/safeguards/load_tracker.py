@@ -98,7 +98,8 @@ class LoadTracker:
         self._taken_by: Execution | None = None
         self._grasp: _Grasp | None = None
         self._was_closing = False
-        self._counted: tuple[tuple[TaskId, int], int] = ('', 0), 0
+        self._counted: dict[tuple[TaskId, int], int] = {}
+        """The number of the last report of each attempt that may report again."""
         self._seen_before: Mapping[str, Pose2D] = {}
         """The loads in sight when the hands last began to close."""
         self.take_world(world)
@@ -428,8 +429,10 @@ class LoadTracker:
         """An empty `place` means the one at `at`, and None that the load lay at no place."""
         attempt, number = (load.task, load.cargo.attempt), load.cargo.number
         if event != LoadEvent.CARRIED:
-            number = 1 + max(number, self._counted[1] if self._counted[0] == attempt else 0)
-            self._counted = attempt, number
+            number = 1 + max(number, self._counted.get(attempt, 0))
+            held = {(one.task, one.cargo.attempt) for one in self._loads.values()}
+            self._counted = {k: x for k, x in self._counted.items() if k in held}
+            self._counted[attempt] = number
         metres, nearest = nearest_place(at, self.places)
         is_there = place is not None and metres < LIES_AT_M and event != LoadEvent.MISSING
         place = place or (nearest if is_there else '')

@@ -100,7 +100,7 @@ class HandRules:
         rows = ledger.loads.held_by(Location.ROBOT, self._state.config.me)
         tasks = ((x, ledger.tasks.get(x.task_id)) for x in rows if x.report.at is not None)
         return tuple(
-            (task.id, replace(row.report, is_kept=task.state is not TaskState.DONE))
+            _inherited(task, replace(row.report, is_kept=task.state is not TaskState.DONE))
             for row, task in tasks
             if task is not None and task.spec.robots_needed == 1
         )
@@ -120,7 +120,9 @@ class HandRules:
             for source, name in self._sources(task, index):
                 if (at := roadmap.pose_of(source)) and separation(at, here) < 2 * LIES_AT_M:
                     attempt = (task.cut_off or {}).get(me, task.attempt - task.is_held)
-                    yield task.id, Cargo(name, '', attempt, source, step=index, is_kept=True)
+                    yield _inherited(
+                        task, Cargo(name, '', attempt, source, step=index, is_kept=True)
+                    )
                     return
 
     def _sources(self, task: Task, index: int) -> Iterator[tuple[Stop, str]]:
@@ -141,3 +143,10 @@ class HandRules:
         table = self._state.replica.ledger.loads
         rows = (*table.held_by(Location.STATION, place), *table.held_by(Location.PLACE, place))
         return next((one.name for one in rows if table.held_by(Location.LOAD, one.name)), '')
+
+
+def _inherited(task: Task, cargo: Cargo) -> tuple[TaskId, Cargo]:
+    """Reports are numbered by attempt and not by load, and the ledger drops a repeated number. A
+    new process therefore goes on from the attempt's last report of any load."""
+    numbers = (one.number for one in task.loads or () if one.attempt == cargo.attempt)
+    return task.id, replace(cargo, number=max((cargo.number, *numbers)))
