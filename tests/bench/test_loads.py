@@ -118,6 +118,7 @@ ONCE_FAILED_WITH_ORDERS = {
     28572: 'a robot kept the spot beside a box on which a teammate had set a load down since',
     28617: 'the checker expected a load that a person took from opening hands to be missed',
     28816: 'a restarted robot gave a report the number of one about its other load',
+    29283: 'a robot that searched the same two spots in each attempt took that for progress',
 }
 
 

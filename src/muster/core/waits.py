@@ -109,7 +109,7 @@ _WORDS = {
     WaitKind.LOAD: '{by} to set {detail} down',
     WaitKind.CONTACT: '{by} to be heard again, or to be given up',
     WaitKind.ROBOT: 'a robot',
-    WaitKind.SKILL: 'its skill {by}, which reports no progress',
+    WaitKind.SKILL: 'its skill {by}, which gets no further',
 }
 """The other kinds only name what blocks."""
 _UNNAMED = {
