@@ -119,6 +119,7 @@ ONCE_FAILED_WITH_ORDERS = {
     28617: 'the checker expected a load that a person took from opening hands to be missed',
     28816: 'a restarted robot gave a report the number of one about its other load',
     29283: 'a robot that searched the same two spots in each attempt took that for progress',
+    29571: 'a robot paced the same floor in attempts that used no retries, and stated no cause',
 }
 
 

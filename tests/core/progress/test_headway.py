@@ -101,3 +101,15 @@ def test_a_new_aim_need_not_count_but_the_walk_to_it_does():
     assert stalled_s(regrasps, counts_aims=False) == [0, 1, 2, 3, 4, 5]
     shuttle = [(n, pose(2 * (n % 2)), 0) for n in range(9)]
     assert not any(stalled_s(shuttle, counts_aims=False))
+
+
+def test_a_repeated_attempt_gains_nothing_from_its_share_or_from_floor_that_it_has_paced():
+    headway = Headway(counts_aims=False)
+    for now in range(60):
+        leg, part = divmod(now, 5)
+        x = 0.4 * (5 - part if leg % 2 else part)
+        headway.note(leg, pose(x), part / 10, now, repeats=now >= 20)
+    assert headway.seconds(60) >= 40
+    for now in range(60, 70):
+        headway.note('onward', pose(0.5j * (now - 59)), 0.0, now, repeats=True)
+    assert headway.seconds(69) <= 1

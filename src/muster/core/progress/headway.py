@@ -50,9 +50,17 @@ class Headway:
         self._best = 0.0
         self._track: deque[tuple[Pose2D, float]] = deque(maxlen=MOST_REMEMBERED)
         """Points on the way to the present aim, each with the metres that have led to it."""
+        self._earlier: deque[tuple[Pose2D, float]] = deque(maxlen=MOST_REMEMBERED)
+        """Those on the way to earlier aims."""
 
     def note(
-        self, aim: object, pose: Pose2D, share: float, now: float, waits: bool = False
+        self,
+        aim: object,
+        pose: Pose2D,
+        share: float,
+        now: float,
+        waits: bool = False,
+        repeats: bool = False,
     ) -> None:
         """Take the robot's state.
 
@@ -61,6 +69,8 @@ class Headway:
         aim : identifies the attempt and its next goal. Another one counts as progress, unless the
             body has had it before and has not moved since.
         share : [0..1] of the work on the spot that is done. No rise counts while the body `waits`.
+        repeats : the work has failed before, and has not got further since. Neither the share nor
+            the floor then counts anew.
         """
         if self.since == math.inf or self._spot.has_left(pose):
             self._aims_here = {self._aim}
@@ -72,15 +82,19 @@ class Headway:
                 self._aims_here.clear()
             self._aims_here.add(aim)
             self._aim, self._best, self.aimed_at = aim, share, now
+            self._earlier.extend(self._track)
             self._track.clear()
+            if self.since == math.inf:
+                self._earlier.clear()
             if self._counts_aims or self.since == math.inf:
                 self._stride.update(pose, now, restart=True)
                 self.since = now
         if share > self._best:
-            self._best, self.since = share, self.since if waits else now
+            self._best, self.since = share, self.since if waits or repeats else now
         if math.isfinite(pose.x + pose.y) and self._stride.has_left(pose):
             self._stride.update(pose, now)
-            gaps = ((separation(at, pose), m) for at, m in self._track if at.level == pose.level)
+            track = (*self._earlier, *self._track) if repeats else self._track
+            gaps = ((separation(at, pose), m) for at, m in track if at.level == pose.level)
             walked_m = sum(m * (1 - gap / STRIDE_M) for gap, m in gaps if gap < STRIDE_M)
             self.since = now if walked_m <= MOST_WALKED_M else self.since
 

@@ -109,8 +109,9 @@ class Waiting:
         self._failed.pop(running.errand, None)
         if running.errand is not None or outcome is Outcome.SUCCEEDED:
             self._in_task.since = math.inf
-        elif outcome is Outcome.TASK_FAILED:
-            self._failed_at[running.spec.first_step] = self._share_in_task(running)
+        elif outcome is not Outcome.STOPPED:
+            step = running.spec.first_step
+            self._failed_at[step] = max(running.progress, self._failed_at.get(step, 0.0))
         if running.errand is not None and outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED):
             wait = self.wait
             if wait is None or wait.kind not in (WaitKind.OBSTACLE, WaitKind.DOOR, WaitKind.LIFT):
@@ -227,7 +228,8 @@ class Waiting:
         self._headway.note(aim, report.pose, share, now, waits)
         if running.task_id != self._task_id:
             self._task_id, self._in_task.since, self._failed_at = running.task_id, math.inf, {}
-        self._in_task.note(goal, report.pose, max(share, self._share_in_task(running)), now, waits)
+        repeats = share <= self._failed_at.get(running.spec.first_step, -math.inf)
+        self._in_task.note(goal, report.pose, share, now, waits, repeats)
         running.worked_s = 0.0 if goals else now - self._headway.aimed_at
         stalled_s = now - self._headway.since
         if running.is_charging:
@@ -235,9 +237,6 @@ class Waiting:
             is_late = overdue_s > self._config.recovery.dock.reroute_s
             self._state.charging.is_stuck = is_late or running.blocker is not None
         return stalled_s
-
-    def _share_in_task(self, running: Running) -> float:
-        return max(running.progress, self._failed_at.get(running.spec.first_step, 0.0))
 
     def _gives_way_again(self, running: Running, goals: Strip | None) -> bool:
         """Whether the body makes room for a person where it has done so before, on the way to the
