@@ -120,6 +120,7 @@ ONCE_FAILED_WITH_ORDERS = {
     28816: 'a restarted robot gave a report the number of one about its other load',
     29283: 'a robot that searched the same two spots in each attempt took that for progress',
     29571: 'a robot paced the same floor in attempts that used no retries, and stated no cause',
+    29988: 'a pick from a group took a given-up load at its source for that of another task',
 }
 
 

@@ -198,3 +198,16 @@ def test_a_team_of_release_0_6_is_stopped_and_upgraded_whole_while_it_moves_load
         places = [one.place for one in team.true_loads().values()]
         assert counts(team) == {name: places.count(name) for name in ('bin', 'gauge')}
         assert places.count('gauge') == 3
+
+
+@pytest.mark.parametrize(('first', 'second'), [('slot_1', 'rack'), ('rack', 'slot_1')])
+def test_a_given_up_load_is_fetched_from_its_slot_or_its_group(tmp_path, squads, first, second):
+    stations = {'slot_1': {'group': 'rack', 'count': 1}, 'slot_2': {'group': 'rack', 'count': 0}}
+    with plant(tmp_path, squads, {'tote': 'slot_1'}, stations) as team:
+        order = team.client.submit_mission([step('pick', first), step('drop', 'bin')])
+        team.run_until(lambda: team.locate_load('tote').carrier, 60)
+        team.run(0.5)
+        order.cancel()
+        team.run_until(lambda: not team.locate_load('tote').carrier, 30)
+        task = team.client.submit_mission([step('pick', second), step('drop', 'bin')]).wait(120)
+        assert task.state is TaskState.DONE and team.locate_load('tote').place == 'bin'

@@ -258,8 +258,14 @@ def _parcels_of_others(state: LedgerState, task: Task) -> Iterator[str]:
         if task.order and other.state.is_final and other.ended_at < task.submitted_at:
             continue  # The group above has named it if need be, and hears what operators say.
         is_free = other.state is TaskState.DONE or (
-            other.state.is_final and cargo.source == task.spec.stops[0]
+            other.state.is_final and _is_same_stop(state, cargo.source, task.spec.stops[0])
         )
         is_alike = task.spec.kind in (other.spec.kind, *FETCHERS)
         if other.id != task.id and is_alike and not is_free:
             yield name
+
+
+def _is_same_stop(state: LedgerState, one: Stop, other: Stop) -> bool:
+    """A station is the same whether an order has named it or its group."""
+    is_same_place = bool(one.place) and one.place == other.place
+    return one == other or (is_same_place and state.all_have(Feature.KEPT_FACTS))
